@@ -90,6 +90,7 @@ trials:
         - V(untested) in check mode, and if this host lacks the space or the image.
       type: str
     problem: {description: "The cause, with the end of the command's output. Empty if there is none.", type: str}
+    limitation: {description: What a check that passed has not covered., type: str, version_added: 1.2.0}
 steps: {description: The C(step) and the C(seconds) of each trial., returned: success, type: list, elements: dict}
 """
 

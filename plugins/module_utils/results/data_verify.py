@@ -19,6 +19,7 @@ class TrialResult:
     #: `untested`: this host could not try it, or was in check mode; that says nothing about the backup.
     result: t.Literal["checked", "restored", "failed", "untested"]
     problem: str = ""
+    limitation: str = ""  #: what a check that passed has not covered
 
 
 @dataclasses.dataclass(frozen=True)

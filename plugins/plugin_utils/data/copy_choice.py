@@ -60,14 +60,9 @@ class CopyChoice:
         point = self._point
         wanted: set[str] = set()
         for selector in selectors:
-            found = _current(selector, [copy for copy in point.copies if _selects(selector, point, copy)])
+            found = named_copies(selector, point, attempted)
             if any(copy.is_network and copy.source == selector.text for copy in found):  # those inside it come later
                 found = [copy for copy in found if copy.source == selector.text]
-            if not found:
-                known = sorted({str(name) for copy in point.copies for name in _names_of(point, copy)})
-                paths = sorted({copy.source for copy in point.copies if copy.kind != "volume"})
-                cause = f"recovery point {point.id} has no data of {selector.text}"
-                raise Refused(attempted, cause, f"It has: {', '.join([*known, *paths]) or 'nothing'}")
             left_out = [copy for copy in found if copy.node_id in omitted_nodes]
             remaining = self._without_stale([copy for copy in found if copy.node_id not in omitted_nodes])
             wanted.update(copy.snapshot for copy in (*left_out, *remaining))
@@ -153,6 +148,21 @@ class CopyChoice:
             raise Refused(attempted, "that one is part of a dump of several volumes", f"Omit {_FROM}")
         self.lines.append(f"Left out by {_FROM}: {self._point.describe(replaced.copy)}")
         return [dataclasses.replace(each, copy=copy) if each is replaced else each for each in targets]
+
+
+def has_copies(selector: Selector, point: Point) -> bool:
+    return any(_selects(selector, point, copy) for copy in point.copies)
+
+
+def named_copies(selector: Selector, point: Point, attempted: str) -> list[Copy]:
+    """Raises Refused if there is none."""
+    found = _current(selector, [copy for copy in point.copies if _selects(selector, point, copy)])
+    if not found:
+        known = sorted({str(name) for copy in point.copies for name in _names_of(point, copy)})
+        paths = sorted({copy.source for copy in point.copies if copy.kind != "volume"})
+        cause = f"recovery point {point.id} has no data of {selector.text}"
+        raise Refused(attempted, cause, f"It has: {', '.join([*known, *paths]) or 'nothing'}")
+    return found
 
 
 def _is_used(copy: Copy) -> bool:

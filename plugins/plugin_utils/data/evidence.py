@@ -6,13 +6,14 @@
 from __future__ import annotations
 
 import concurrent.futures
+import dataclasses
 import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.history import read_newest_copies, read_wanted
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.history import History, Wanted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS
@@ -23,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
     RecordedResults,
     SwarmBackups,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_store import VerificationStore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 
@@ -48,21 +49,40 @@ def choose_each(
     return chosen, [f"swarm {cluster_id}: {error}" for cluster_id, error in errors.items() if is_latest]
 
 
-def read_each(catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str]) -> ChosenPoints:
-    """Read a point of each swarm, with its archive. Raises SwarmError."""
-    listed, found = catalog.listed(), []
-    chosen, problems = choose_each(listed, wanted, cluster_ids)
-    for each in chosen:
-        point, archive = None, ""
+def read_each(
+    catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str], named: t.Mapping[str, t.Any] | None = None
+) -> ChosenPoints:
+    """Read what a restore of each swarm would take, and the newer copies that it would pass over. Raises SwarmError."""
+    listed = catalog.listed()
+    bases, problems = choose_each(listed, wanted, cluster_ids)
+    found, store = ChosenPoints([], problems), VerificationStore(catalog.repository)
+    for base in bases:
+        history, chosen = History(catalog, base, listed, Wanted(wanted, named or {})), None
         try:
-            point = read_wanted(catalog, each, listed, wanted)
-            if point.archive:
-                archive = str(catalog.extract_archive(each, point.archive, Path(temporary_directory())))
+            chosen = history.best()
+            if chosen.point.archive or not chosen.is_exact:
+                chosen = history.best_with_archive(Path(temporary_directory()))
         except SwarmError as error:
-            problems.append(f"swarm {each.cluster_id}, recovery point {each.id}: {error}")
-        if point:
-            found.append(ChosenPoint(point, [one for one in listed if one.cluster_id == each.cluster_id], archive))
-    return ChosenPoints(found, problems)
+            problems.append(f"swarm {base.cluster_id}, recovery point {base.id}: {error}")
+        if chosen:
+            found.chosen.append(chosen)
+            found.failed_archives.extend(_verified(store, base.cluster_id)[0].failed_archives)
+            found.passed_over.extend(_passed_over(catalog, chosen))
+            problems += [f"swarm {base.cluster_id}: {each}" for each in chosen.problems]
+    return found
+
+
+def _passed_over(catalog: Catalog, chosen: ChosenPoint) -> t.Iterator[Point]:
+    """A copy that only lacks its partner cannot be checked. A check command needs all the data of its service."""
+    for listed in chosen.points:
+        own = [each.copy for each in chosen.passed_over if each.point == listed.id and each.is_suspect]
+        if own:
+            point, lineages = catalog.read(listed), {copy.lineage for copy in own}
+            tasks = {(copy.node_id, use.service) for copy in own for use in copy.uses}
+            lineages.update(
+                copy.lineage for copy in point.copies for use in copy.uses if (copy.node_id, use.service) in tasks
+            )
+            yield dataclasses.replace(point, copies=[copy for copy in point.copies if copy.lineage in lineages])
 
 
 def record(catalog: Catalog, records: t.Sequence[VerificationRecord], *, check_mode: bool) -> RecordedResults:
@@ -70,7 +90,7 @@ def record(catalog: Catalog, records: t.Sequence[VerificationRecord], *, check_m
     store, problems = VerificationStore(catalog.repository), []
     for each in () if check_mode else records:
         try:
-            store.add(each, Path(temporary_directory()))
+            store.add(each, Path(temporary_directory()), {one.id for one in catalog.listed()})
         except SwarmError as error:
             problems.append(
                 f"The results for swarm {each.cluster_id} were not recorded, so health will not show them. {error}"
@@ -87,13 +107,11 @@ def status(catalog: Catalog, cluster_ids: t.Sequence[str]) -> BackupStatus:
     with concurrent.futures.ThreadPoolExecutor(1) as pool:  # each start of restic spends half a second on its password
         records = pool.map(lambda cluster_id: _verified(store, cluster_id), cluster_ids)
         listed = catalog.listed()
-        newest = [_newest(catalog, [each for each in listed if each.cluster_id == one]) for one in cluster_ids]
-        return BackupStatus(
-            {
-                cluster_id: SwarmBackups(own, verified, problem, record_problem)
-                for cluster_id, (own, problem), (verified, record_problem) in zip(cluster_ids, newest, records)
-            }
-        )
+        swarms = {}
+        for cluster_id, (verified, problem) in zip(cluster_ids, records):
+            own = [each for each in listed if each.cluster_id == cluster_id]
+            swarms[cluster_id] = dataclasses.replace(_backups(catalog, own, verified), record_problem=problem)
+    return BackupStatus(swarms)
 
 
 def _is_missing(path: Path) -> bool:
@@ -105,18 +123,26 @@ def _is_missing(path: Path) -> bool:
     return False
 
 
-def _newest(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> tuple[list[Point], str]:
-    wanted = dict.fromkeys([*listed[:1], *[each for each in listed if each.is_complete][:1]])
+def _backups(catalog: Catalog, listed: t.Sequence[ListedPoint], verified: VerificationRecord) -> SwarmBackups:
+    if not listed:
+        return SwarmBackups([], verified.volumes)
     try:
-        return [
-            read_newest_copies(catalog, each, listed) if each.is_complete else catalog.read(each) for each in wanted
-        ], ""
+        newest, chosen = catalog.read(listed[0]), History(catalog, listed[0], listed, Wanted()).best()
+        complete = [each for each in listed if each.is_complete and not newest.is_complete]
+        unfailed = (each for each in listed if each.id not in verified.failed_archives)
+        return SwarmBackups(
+            points=[chosen.point, *map(catalog.read, complete[:1])],
+            verified=verified.volumes,
+            incomplete=[each.id for each in listed if not each.is_complete],
+            newest=newest,
+            archive_point=next((each.id for each in unfailed if each.is_complete or catalog.read(each).archive), ""),
+        )
     except SwarmError as error:
-        return [], str(error)
+        return SwarmBackups([], verified.volumes, str(error))
 
 
-def _verified(store: VerificationStore, cluster_id: str) -> tuple[list[Verified], str]:
+def _verified(store: VerificationStore, cluster_id: str) -> tuple[VerificationRecord, str]:
     try:
-        return store.read(cluster_id).volumes, ""
+        return store.read(cluster_id), ""
     except SwarmError as error:
-        return [], str(error)
+        return VerificationRecord(cluster_id, []), str(error)

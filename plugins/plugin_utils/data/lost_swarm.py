@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring, version1
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
@@ -68,8 +69,9 @@ class DataPlan:
         )
         plan._add_bind_sources(point, succession, is_wanted)
         plan.lines = [
-            *restoring.point_lines(chosen, [each.copy for each in targets]),
+            *point_lines(play, chosen, [each.copy for each in targets]),
             *(f"Not in the recovery point: {line}" for line in point.skipped),
+            *_declaration_lines(point),
             *succession.left_out(point, copies),
             *choice.lines,
             *restoring.network_lines(point, wanted),
@@ -141,6 +143,12 @@ class DataPlan:
             )
         held_back = [f"service/{name}" for name in names]
         return DataRestored(lines=lines, failures=found.failures, problems=problems, held_back=held_back)
+
+
+def _declaration_lines(point: Point) -> list[str]:
+    """Settings.get() adds them to the variables."""
+    declared = [f"swarm_{name}={','.join(own)}" for name, own in dataclasses.asdict(point.declarations).items() if own]
+    return [f"The recovery point adds to this run: {'; '.join(declared)}"] if declared else []
 
 
 def data_problems(play: Play) -> list[str]:

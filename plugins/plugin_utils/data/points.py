@@ -46,7 +46,7 @@ def newest_first(points: t.Iterable[ListedPoint], now: float | None = None) -> l
 def choose(
     points: t.Sequence[ListedPoint], wanted: t.Any, cluster_ids: t.Sequence[str], now: float | None = None
 ) -> ListedPoint:
-    """Resolve `latest`, an ID or a time among sorted points. Only its ID selects an incomplete one. Raises Refused."""
+    """Resolve `latest`, an ID or a time among sorted points. Raises Refused."""
     text = unquoted(wanted)
     attempted = f"choose the recovery point {text}"
     own = _of_one_swarm([point for point in points if point.id == text.upper()] or points, cluster_ids, attempted)
@@ -54,9 +54,9 @@ def choose(
         found = [point for point in own if point.id == text.upper()]
     else:
         limit = "9" if text.lower() == "latest" else parse_time(wanted, now)
-        found = [point for point in own if point.is_complete and point.created <= limit]
+        found = [point for point in own if point.created <= limit]
     if not found:
-        cause = "there is none with that ID" if is_id(wanted) else "no complete one was made by then"
+        cause = "there is none with that ID" if is_id(wanted) else "none was made by then"
         raise Refused(attempted, cause, f"Set swarm_recovery_point to one of: {listing(own)}")
     return found[0]
 
@@ -64,6 +64,11 @@ def choose(
 def is_id(wanted: t.Any) -> bool:
     """Whether swarm_recovery_point names exactly one point, and not the newest copies at some time."""
     return bool(created_of(unquoted(wanted).upper()))
+
+
+def request_of(wanted: t.Any) -> str:
+    """swarm_recovery_point in the form by which a later run knows that it repeats this one."""
+    return unquoted(wanted).lower() or "latest"
 
 
 def _of_one_swarm(points: t.Sequence[ListedPoint], cluster_ids: t.Sequence[str], attempted: str) -> list[ListedPoint]:

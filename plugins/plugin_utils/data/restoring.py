@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult, RestoredData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import has_restore_command, restore_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.images import tags_of_image
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Copy,
     Point,
@@ -28,8 +29,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     excluding,
     size_text,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import listing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 _ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
@@ -209,8 +208,19 @@ def snapshot_step(
 
 
 def saved_image(point: Point, service: str, node_id: str) -> SavedImage | None:
-    """The saved image of a service, preferably in the version that a node had."""
-    return max(point.images_of.get(service, ()), key=lambda image: node_id in image.node_ids, default=None)
+    """The saved image of a service: preferably the one that has made its dump, in the version that a node had."""
+    return max(
+        point.images_of.get(service, ()),
+        key=lambda image: (is_image_of(image, point.services[service].image), node_id in image.node_ids),
+        default=None,
+    )
+
+
+def is_image_of(image: SavedImage, reference: str) -> bool:
+    """Whether a spec that names its image so finds this one, once it is loaded."""
+    if tags := tags_of_image(reference):
+        return tags[0] in image.tags
+    return image.id.removeprefix("sha256:").startswith(reference.removeprefix("sha256:"))
 
 
 def image_of(point: Point, service: str, node_id: str) -> str:
@@ -230,21 +240,6 @@ def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
             f"-e swarm_recovery_point={copy.point or point.id}"
         )
     return lines
-
-
-def point_lines(chosen: ChosenPoint, copies: t.Sequence[Copy]) -> list[str]:
-    """Name the point, what it lacks, the older points that some of these copies come from, and the other points."""
-    point, others = chosen.point, [each for each in chosen.points if each.id != chosen.point.id]
-    lines = [f"Recovery point {point.id} of swarm {point.cluster_id}"]
-    lines += [f"WARNING: it is INCOMPLETE. {failure}" for failure in point.failures]
-    older = collections.defaultdict(list)
-    for copy in (each for each in copies if each.point):
-        older[copy.point].append(point.describe(copy))
-    lines += [
-        f"From the older recovery point {key}, the newest that has it: {', '.join(own)}" for key, own in older.items()
-    ]
-    lines += [f"WARNING: {each}" for each in dataclasses.replace(point, copies=list(copies)).caveats]
-    return lines + ([f"Other recovery points: {listing(others)}"] if others else [])
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -288,7 +283,8 @@ def _add_result(reports: HostReports, host: str, steps: HostSteps, result: DataR
         users = steps.required_paths.get(path, [])
         reports.lines.append(
             f"WARNING: {host} lacks {path}, which the recovery point does not have. "
-            f"{', '.join(users)} cannot start there until you create it"
+            f"{', '.join(users)} cannot start there until you put its content there. If it may be empty, create it and "
+            "list it in swarm_disposable_volumes"
         )
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Ledger, Point, Review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
@@ -32,6 +32,7 @@ class OpenedRepository:
     ledgers: dict[str, Ledger] = dataclasses.field(default_factory=dict)  #: by cluster ID
     notes: list[str] = dataclasses.field(default_factory=list)
     place: Place = Place()
+    reviews: dict[str, Review] = dataclasses.field(default_factory=dict)  #: by cluster ID
 
 
 @dataclasses.dataclass
@@ -58,6 +59,7 @@ class StoredPoint:
     is_retention_postponed: bool = False  #: whether that is only because another restic was at work
     retention_lines: list[str] = dataclasses.field(default_factory=list)  #: what else it has removed, or has kept
     sheet_line: str = ""  #: where the recovery sheet is
+    damage: str = ""  #: what is known to be damaged, with the commands that repair it
     changed: bool = True
 
 
@@ -92,10 +94,26 @@ class ReadPart:
 
 
 @dataclasses.dataclass(frozen=True)
+class PassedOver:
+    """The newest copy of some data, where an older one is restored."""
+
+    copy: Copy
+    point: str  #: ID
+    instead: str  #: the lineage of the copy that is restored
+    reason: str  #: a clause
+    is_suspect: bool = True  #: False if its point only lacks the data that belongs to it
+
+
+@dataclasses.dataclass(frozen=True)
 class ChosenPoint:
     point: Point
     points: list[ListedPoint]  #: all of its swarm, newest first
     archive: str = ""  #: the path of its archive on the controller, if that was requested
+    archive_point: str = ""  #: the ID of the point of that archive, if it is an older one
+    is_exact: bool = True  #: whether the user has named the point by its ID
+    passed_over: list[PassedOver] = dataclasses.field(default_factory=list)
+    apart: list[list[str]] = dataclasses.field(default_factory=list)  #: lineages of one pause, from different points
+    problems: list[str] = dataclasses.field(default_factory=list)  #: sentences on bad manifests and archives
     changed: bool = False
 
 
@@ -103,6 +121,9 @@ class ChosenPoint:
 class ChosenPoints:
     chosen: list[ChosenPoint]  #: at most one of each swarm
     problems: list[str]  #: why a swarm has none, or one without its archive
+    #: Points with only the copies that `latest` or a time passes over. They are verified too.
+    passed_over: list[Point] = dataclasses.field(default_factory=list)
+    failed_archives: list[str] = dataclasses.field(default_factory=list)  #: in earlier runs; IDs of points
     changed: bool = False
 
 
@@ -116,10 +137,14 @@ class RecordedResults:
 class SwarmBackups:
     """What the repository has of one swarm."""
 
-    points: list[Point]  #: the newest one, and then the newest complete one if that is another
+    points: list[Point]  #: what `latest` restores, and then the newest complete one if that is another
     verified: list[Verified]
     problem: str = ""  #: why the points could not be read
     record_problem: str = ""  #: why the verifications could not be read
+    incomplete: list[str] = dataclasses.field(default_factory=list)  #: the IDs of all incomplete points
+    newest: Point | None = None  #: as it is stored
+    archive_point: str = ""  #: the ID of the newest point with an archive that has not failed verification
+    damage: str = ""  #: what is known to be damaged, with the commands that repair it
 
 
 @dataclasses.dataclass(frozen=True)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The last verification of each volume of a swarm. docs/data_format.md describes the format. Pure."""
+"""The last verification of each volume of a swarm, and the failed ones. docs/data_format.md describes the format. Pure."""
 
 from __future__ import annotations
 
@@ -14,6 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArc
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 VERSION = 1
+#: The kind of an entry for the archive of a point. Its source is the level of the verification.
+ARCHIVE = "archive"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -53,7 +55,31 @@ class VerificationRecord:
             remedy = "Replace it by running quorate.swarm.verify_backup -e verify_backup_data=true"
             raise BadArchive(attempted, f"it is damaged ({error})", remedy) from None
 
+    @property
+    def failed_archives(self) -> set[str]:
+        """The IDs of their points."""
+        return {each.point for each in self.volumes if each.kind == ARCHIVE and each.result == "failed"}
+
     def updated(self, new: t.Iterable[Verified]) -> VerificationRecord:
-        """Replace the entries of these volumes, and keep the others."""
-        entries = {(each.hostname, each.node_id, each.data): each for each in (*self.volumes, *new)}
+        """Replace the entries of these volumes, and keep the others. A failure stays until the same copy passes."""
+        entries = {_key(each): each for each in new}
+        renewed = {key[:-1] for key in entries}
+        failed = {_key(each)[:-1] for each in self.volumes if each.result == "failed"}
+        newest = {_key(each)[:-1]: each for each in sorted([*self.volumes, *entries.values()], key=_key)}
+        for each in self.volumes:
+            volume = _key(each)[:-1]
+            ends_failures = volume in failed and newest[volume] is each
+            if each.result == "failed" or ends_failures or volume not in renewed:
+                entries.setdefault(_key(each), each)
         return VerificationRecord(self.cluster_id, [entries[key] for key in sorted(entries)])
+
+    def within(self, points: t.Container[str]) -> VerificationRecord:
+        """Drop the entries of removed points, except the newest of each volume."""
+        newest = set({_key(each)[:-1]: each for each in sorted(self.volumes, key=_key)}.values())
+        return VerificationRecord(
+            self.cluster_id, [each for each in self.volumes if each.point in points or each in newest]
+        )
+
+
+def _key(entry: Verified) -> tuple[str, ...]:
+    return entry.hostname, entry.node_id, entry.kind, entry.source, entry.point

@@ -44,12 +44,14 @@ class VerificationStore:
             self._restic.read(["dump", "--no-lock", own[-1]["id"], f"/{_FILE}"]), cluster_id
         )
 
-    def add(self, new: VerificationRecord, directory: Path) -> None:
-        """Add results to the record of their swarm. `directory` is empty and temporary."""
+    def add(self, new: VerificationRecord, directory: Path, points: t.Container[str] | None = None) -> None:
+        """Add results to the record of their swarm, which has these points. `directory` is empty and temporary."""
         try:
             record = self.read(new.cluster_id).updated(new.volumes)
         except BadArchive:
             record = new
+        if points is not None:
+            record = record.within(points)
         older = self._snapshots_of(new.cluster_id)
         tags = [TAG, f"swarm={new.cluster_id}", f"serial={max(map(_serial, older), default=0) + 1}"]
         (directory / _FILE).write_text(json.dumps(encode(record), indent=1), encoding="utf-8")

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.choice_lines import choice_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
@@ -21,7 +22,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import (
     key_of,
     selects,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import (
+    ARCHIVE,
+    VerificationRecord,
+    Verified,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
@@ -49,11 +54,14 @@ class CopyVerdict:
     method: str
     result: str  #: as in TrialResult
     problem: str
+    limitation: str = ""  #: as in TrialResult
 
     def __str__(self) -> str:
         name = f"{self.kind} {self.source} of {self.hostname}{' (LIVE copy)' if self.method == 'live' else ''}"
         verdict = "would be restored" if self.result == "untested" and not self.problem else _VERDICTS[self.result]
         line = f"{name} in recovery point {self.recovery_point}, on {self.host}: {verdict}"
+        if self.limitation:
+            return f"{line}, with limits: {self.limitation}"
         return f"{line}: {self.problem}" if self.problem else line
 
 
@@ -64,13 +72,14 @@ class PointVerification:
         self._play, self._chosen = play, chosen
         self._selectors = Selector.parse(play.options_for(VerifyBackupOptions).data_select, "verify_backup_data_select")
         self._points = {each.point.cluster_id: each.point for each in chosen.chosen}
+        self._points.update((f"{each.cluster_id}/{each.id}", each) for each in chosen.passed_over)
         self._trials = {key: Trials(play, point, self._selectors) for key, point in self._points.items()}
 
     @property
     def archives(self) -> dict[str, str]:
         """What to call each archive, by its path on the controller."""
         own = (each for each in self._chosen.chosen if each.archive)
-        return {each.archive: f"the archive of recovery point {each.point.id}" for each in own}
+        return {each.archive: f"the archive of recovery point {each.archive_point or each.point.id}" for each in own}
 
     @property
     def unmatched(self) -> list[str]:
@@ -80,25 +89,44 @@ class PointVerification:
     @property
     def problems(self) -> list[str]:
         """What is wrong with the points before anything is restored."""
-        lacking = (
-            f"Recovery point {each.id} is INCOMPLETE. {failure}"
-            for each in self._points.values()
-            for failure in each.failures
-        )
-        return [*self._chosen.problems, *lacking]
+        return [*self._chosen.problems, *self._gaps(is_exact=True)]
+
+    def _gaps(self, *, is_exact: bool) -> list[str]:
+        own = (each.point for each in self._chosen.chosen if each.is_exact == is_exact)
+        return [f"Recovery point {point.id} is INCOMPLETE. {failure}" for point in own for failure in point.failures]
+
+    @property
+    def choices(self) -> list[str]:
+        """What the plan of a restore would say of the copies that are tried."""
+        lines = [f"WARNING: {each}" for each in self._gaps(is_exact=False)]
+        for chosen in self._chosen.chosen:
+            lines += choice_lines(self._play, chosen, self._tried(chosen.point.cluster_id))
+        return lines
+
+    def _tried(self, key: str) -> list[Copy]:
+        tried = {key_of(copy) for trial in self._trials[key].trials for copy in trial.copies}
+        return [copy for copy in self._points[key].copies if key_of(copy) in tried]
+
+    def archive_entries(self, path: str, level: str, *, is_good: bool) -> t.Iterator[tuple[str, Verified]]:
+        """The result of an archive for the record, with the cluster ID. A success is recorded only to clear a failure."""
+        chosen = next(each for each in self._chosen.chosen if each.archive == path)
+        time, point = moment_text(self._play.now), chosen.archive_point or chosen.point.id
+        if not is_good or point in self._chosen.failed_archives:
+            yield (
+                chosen.point.cluster_id,
+                Verified("", "", ARCHIVE, level, time, point, "checked" if is_good else "failed"),
+            )
 
     @property
     def caveats(self) -> list[str]:
         """What even a good result does not prove of the copies that are tried."""
         found = []
-        for cluster_id, point in self._points.items():
-            tried = {key_of(copy) for trial in self._trials[cluster_id].trials for copy in trial.copies}
-            copies = [copy for copy in point.copies if key_of(copy) in tried]
-            found += dataclasses.replace(point, copies=copies).caveats
+        for key, point in self._points.items():
+            found += dataclasses.replace(point, copies=self._tried(key)).caveats
         return found
 
     def steps(self) -> dict[str, VerifySteps]:
-        """By cluster ID."""
+        """By cluster ID. Copies that a restore passes over are under CLUSTER/POINT."""
         return {cluster_id: own.steps for cluster_id, own in self._trials.items() if own.steps.trials}
 
     def verdicts(self) -> list[CopyVerdict]:
@@ -115,7 +143,11 @@ class PointVerification:
                     results = [TrialResult("untested", (item or outcome).cause or "it was not tried")] * len(tried)
                 refused = [(trial, TrialResult("untested", trial.refusal)) for trial in own.trials if trial.refusal]
                 found += _verdicts(host, self._points[cluster_id], [*zip(tried, results), *refused])
-        return found
+        # A good copy that is mounted beside a suspect one is tried twice. Its first result counts.
+        unique: dict[CopyVerdict, CopyVerdict] = {}
+        for each in found:
+            unique.setdefault(dataclasses.replace(each, result="", problem="", limitation=""), each)
+        return list(unique.values())
 
 
 def _verdicts(host: str, point: Point, results: t.Sequence[tuple[Trial, TrialResult]]) -> t.Iterator[CopyVerdict]:
@@ -141,18 +173,25 @@ def _verdict(host: str, point: Point, copy: Copy, trial: Trial, result: TrialRes
         method=copy.method,
         result=result.result,
         problem=f"service {trial.service}: {result.problem}" if trial.service and result.problem else result.problem,
+        limitation=result.limitation,
     )
 
 
 def headline(verdicts: t.Sequence[CopyVerdict]) -> str:
     checked, restored = (sum(each.result == result for each in verdicts) for result in ("checked", "restored"))
+    if restored and not checked:
+        return f"{restored} of {len(verdicts)} copies of data restored, without a check command"
     line = f"{checked} of {len(verdicts)} copies of data verified"
     return f"{line}, {restored} restored but not checked" if restored else line
 
 
-def records_of(verdicts: t.Iterable[CopyVerdict], now: float) -> list[VerificationRecord]:
+def records_of(
+    verdicts: t.Iterable[CopyVerdict], now: float, archives: t.Iterable[tuple[str, Verified]] = ()
+) -> list[VerificationRecord]:
     """The results that say something about the backups, by swarm."""
     entries = collections.defaultdict(list)
+    for cluster_id, entry in archives:
+        entries[cluster_id].append(entry)
     # The worst result of a copy comes last, and replaces the others.
     for each in sorted(verdicts, key=lambda each: _WORST_FIRST.index(each.result), reverse=True):
         if each.result != "untested":

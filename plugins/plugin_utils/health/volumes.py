@@ -5,10 +5,8 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import ANONYMOUS, DataItem
@@ -63,9 +61,13 @@ def _continues(item: DataItem, copy: Copy) -> bool:
     return item.lineage is not None and item.lineage.id == copy.lineage
 
 
+def _is_complete(point: Point, copy: Copy, backups: SwarmBackups) -> bool:
+    return copy.point not in backups.incomplete if copy.point else point.is_complete
+
+
 def _last_backup(selection: Selection, item: DataItem, backups: SwarmBackups) -> LastBackup | None:
     found = (
-        LastBackup(copy.created, copy.method, copy.size, copy.point or point.id, point.is_complete)
+        LastBackup(copy.created, copy.method, copy.size, copy.point or point.id, _is_complete(point, copy, backups))
         for point in backups.points
         for copy in point.copies
         if _is_origin(selection, item, copy.node_id, point.hostname(copy.node_id), copy.source)
@@ -76,15 +78,21 @@ def _last_backup(selection: Selection, item: DataItem, backups: SwarmBackups) ->
 
 def _last_verification(selection: Selection, item: DataItem, backups: SwarmBackups) -> LastVerification | None:
     earlier = {
-        (point.id, copy.node_id, copy.source)
+        (copy.point or point.id, copy.node_id, copy.source)
         for point in backups.points
         for copy in point.copies
         if _continues(item, copy)
     }
-    found: t.Iterator[LastVerification] = (
+    found = [
         LastVerification(each.time, each.point, each.result)
         for each in backups.verified
-        if _is_origin(selection, item, each.node_id, each.hostname, each.source)
-        or (each.point, each.node_id, each.source) in earlier
-    )
-    return max(found, key=lambda each: each.time, default=None)
+        if each.kind == item.data.kind
+        and (
+            _is_origin(selection, item, each.node_id, each.hostname, each.source)
+            or (each.point, each.node_id, each.source) in earlier
+        )
+    ]
+    last = max(found, key=lambda each: (each.time, each.point), default=None)
+    # The success of an older copy does not hide the failure of the newest one that was tried.
+    newest = max(found, key=lambda each: (each.point, each.time), default=None)
+    return newest if newest and newest.result == "failed" else last

@@ -261,7 +261,7 @@ def _add_data(restore: RestorePlan, play: Play, data: DataPlan) -> None:
     restore.failures += checked.failures
     if data.has_work(play):
         restore.restore_data = not play.check
-        restore.intent = f"{restore.intent} The data above will be restored first.".strip()
+        restore.intent = f"{restore.intent} The data of the recovery point will be restored first.".strip()
 
 
 @PLANNER.phase(required=["__restore_compare", "__swarm_data_restored"])

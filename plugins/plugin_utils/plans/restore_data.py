@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     add_application_check,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ATTEMPTED, LiveRestore, ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
@@ -156,7 +157,7 @@ def plan(play: Play) -> RestoreDataPlan:
     unfinished = {name: found for name, each in swarm.services.items() if (found := restored_point(each.spec))}
     _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), point, targets)
     others = [name for name in unfinished if swarm.services[name].facts.id not in stopped]
-    lines = restoring.point_lines(chosen, [each.copy for each in targets])
+    lines = point_lines(play, chosen, [each.copy for each in targets])
     lines += [*succession.left_out(point, omitted), *choice.lines, *reminders, *live.lines]
     lines += [f"WARNING: service {name} stays stopped until its own restore is run again" for name in others]
     return RestoreDataPlan(

@@ -12,11 +12,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import Excludes
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.volume_paths import relative_paths
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_files import Extracted, StoredFile, StoredFiles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.extracting import ExtractStep, extract_step
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_files import RestoreFilesOptions
@@ -69,10 +69,15 @@ def plan(play: Play) -> FilesPlan:
     if selector is None:
         copies = [f"  {_described(point, copy)}" for copy in point.copies]
         hint = "To list the files of one, add -e restore_files_source=NAME"
-        return FilesPlan(lines=[*point_lines(chosen, point.copies), "It has:", *(copies or ["  no data"]), hint])
+        return FilesPlan(lines=[*point_lines(play, chosen, point.copies), "It has:", *(copies or ["  no data"]), hint])
     choice = CopyChoice(point, play.shared.swarm_data_from)
     copy, paths = choice.single(selector, _ATTEMPTED), relative_paths(options.paths)
-    lines = [*point_lines(chosen, [copy]), *choice.lines, f"Source: {_described(point, copy)}", *_caveats(point, copy)]
+    lines = [
+        *point_lines(play, chosen, [copy]),
+        *choice.lines,
+        f"Source: {_described(point, copy)}",
+        *_caveats(point, copy),
+    ]
     if options.directory or options.as_volume:
         return FilesPlan(
             lines=lines, action="extract", chosen=copy, paths=paths, extract=extract_step(play, point, copy)

@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import newest_first
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, WrongKey
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchiveInfo,
@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import verifying
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints, ReadPart
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import VerifySteps
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verifying import CopyVerdict, PointVerification
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
     MetricsFile,
@@ -187,7 +187,14 @@ def report(play: Play) -> VerifyReport:
     if points is None:
         return summary
     _add_part(summary, play.outcome("part", ReadPart), check=play.check)
-    return _with_data(summary, stats, points, play.now)
+    return _with_data(summary, stats, points, list(_archive_entries(play, points, level)), play.now)
+
+
+def _archive_entries(play: Play, points: PointVerification, level: str) -> t.Iterator[tuple[str, Verified]]:
+    """A missing key, or trouble of the verifying host, says nothing about an archive."""
+    for each in () if play.check else _verifications(play.outcomes("found", BackupInfo)):
+        if each.info and (each.good or each.info.error == BadArchive.kind):
+            yield from points.archive_entries(each.path, level, is_good=each.good)
 
 
 def _add_part(summary: Plan, outcome: Outcome[ReadPart], *, check: bool) -> None:
@@ -209,18 +216,31 @@ def _add_part(summary: Plan, outcome: Outcome[ReadPart], *, check: bool) -> None
         summary.lines.append(f"Warning: {read.warning}")
 
 
-def _with_data(summary: VerifyReport, stats: VerifyStats, points: PointVerification, now: float) -> VerifyReport:
+def _with_data(
+    summary: VerifyReport,
+    stats: VerifyStats,
+    points: PointVerification,
+    archives: list[tuple[str, Verified]],
+    now: float,
+) -> VerifyReport:
     verdicts = points.verdicts()
     failures = [*summary.failures, *points.problems, *(str(each) for each in verdicts if each.problem)]
     caveats = [f"Warning: {caveat}" for caveat in points.caveats]
     return dataclasses.replace(
         summary,
-        lines=[*summary.lines, *points.problems, *caveats, verifying.headline(verdicts), *map(str, verdicts)],
+        lines=[
+            *summary.lines,
+            *points.problems,
+            *points.choices,
+            *caveats,
+            verifying.headline(verdicts),
+            *map(str, verdicts),
+        ],
         failures=failures,
         stats=VerifyStats(not failures, stats.archives, verdicts),
         good=not failures,
         data=verdicts,
-        records=verifying.records_of(verdicts, now),
+        records=verifying.records_of(verdicts, now, archives),
     )
 
 

@@ -24,11 +24,15 @@ _COLLECTION = "quorate.swarm."
 #: Keys have their own parser, and the arguments of a command are passed on unchanged.
 _VERBATIM_LISTS = frozenset({"schedule_arguments", "swarm_unlock_keys"})
 #: Endings of the lists whose items contain no spaces.
-_LISTS_OF_NAMES = ("_findings", "_hosts", "_managers", "_nodes", "_services")
+_LISTS_OF_NAMES = ("_findings", "_hosts", "_jobs", "_managers", "_nodes", "_services")
 #: Paths that are always on the controller.
 _CONTROLLER_PATHS = frozenset({"history_file", "swarm_archive_age_identity", "swarm_escrow_file"})
 #: Paths that are on the controller if another variable says localhost.
 _PATH_HOSTS = {"report_directory": "report_host", "swarm_metrics_directory": "swarm_metrics_host"}
+#: The lists that a recovery point and its sheet carry, because the inventory may be lost with the swarm.
+DECLARATIONS = ("swarm_disposable_volumes", "swarm_shared_volumes", "swarm_accepted_findings")
+#: The roles that apply them, each with the variable in which it registers its point.
+_POINT_RESULTS = {"restore": "__restore_point", "replay": "__swarm_point"}
 
 
 def is_set(value: t.Any) -> bool:
@@ -74,7 +78,7 @@ class Settings:
 
     def is_given(self, name: str) -> bool:
         """Whether the variable is defined."""
-        return name in self.variables
+        return name in self.variables or bool(self._declared(name))
 
     def get(self, name: str, default: t.Any = None) -> t.Any:
         """Return a variable: templated, and with lists and controller paths parsed.
@@ -89,7 +93,16 @@ class Settings:
         value = self._value(name, documented)
         if name == "swarm_managers_group" and value == documented and self.single_host:
             return value if value in self.variables["groups"] else "all"
-        return value
+        declared = self._declared(name)
+        return list(dict.fromkeys([*value, *declared])) if declared else value
+
+    def _declared(self, name: str) -> list[str]:
+        """What the recovery point of a running restore adds to a list. It is text, and never a template."""
+        role = next((each for each in self.roles if each in _POINT_RESULTS), "")
+        if not role or name not in DECLARATIONS:
+            return []
+        point = self.variables.get(_POINT_RESULTS[role], {}).get("point", {})
+        return list(point.get("declarations", {}).get(name.removeprefix("swarm_"), ()))
 
     def _value(self, name: str, default: t.Any) -> t.Any:
         value = self._read(name)

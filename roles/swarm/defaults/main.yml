@@ -12,6 +12,7 @@ swarm_escrow_file: ""
 swarm_escrow_program: ""
 swarm_unlock_keys: []
 swarm_disposable_volumes: []
+swarm_rerun_jobs: []
 swarm_shared_volumes: []
 swarm_allow_empty_volumes: false
 swarm_accepted_findings: []
@@ -34,4 +35,5 @@ swarm_data_exclude: []
 swarm_data_images: []
 swarm_data_services: {}
 swarm_data_from: {}
+swarm_data_points: {}
 swarm_recovery_point: ""

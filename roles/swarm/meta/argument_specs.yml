@@ -106,6 +106,14 @@ argument_specs:
         type: list
         elements: str
         default: []
+      swarm_rerun_jobs:
+        description:
+          - Names of finished or running jobs that C(restore_data) and C(move_data) may stop and run again. Other
+            finished jobs do not run again. Set it with C(-e) for a single run.
+        type: list
+        elements: str
+        default: []
+        version_added: 1.2.0
       swarm_shared_volumes:
         description:
           - Volumes and bind mounts that have the same content on every node. Write them like
@@ -124,6 +132,8 @@ argument_specs:
           - IDs of P(quorate.swarm.health#role) findings to suppress. Examples are V(even_managers), and an engine
             defect that your distribution has patched. They are not reported, and do not block
             P(quorate.swarm.maintain#role).
+          - V(ID:NAME) accepts a finding for one service or node only, as in V(service_below_replicas:trial) or
+            V(node_down:spare). The name may have wildcards.
           - V(address_dynamic) also lets P(quorate.swarm.bootstrap#role) accept managers with DHCP addresses. Use it
             only with permanent reservations.
           - V(two_swarms), V(views_differ) and V(node_id_twice) cannot be suppressed, because they put the identity of
@@ -287,11 +297,20 @@ argument_specs:
             of the one that the task used. Set it with C(-e) for a single run.
         type: dict
         default: {}
+      swarm_data_points:
+        description:
+          - The ID of another recovery point for some of the data, such as V(service/db=20260131T020304Z). Keys are
+            services, stacks, volumes or paths. These copies are restored even if they are suspect, with those that were
+            paused or dumped together with them. Set it with C(-e) for a single run.
+        type: dict
+        default: {}
+        version_added: 1.2.0
       swarm_recovery_point:
         description:
           - The recovery point to read, as V(latest), a time or an ID. Set it with C(-e) for a single run. With it,
             C(restore) and C(replay) bring the data back too, and use the archive of the point.
-          - V(latest) is the newest complete point, and a time such as V(2d ago) is the newest complete one before that
-            time. An ID such as V(20260131T020304Z) can also name an incomplete point.
+          - V(latest) takes the newest good copy of each task's data and the newest good archive, also from incomplete
+            points. A time such as V(2d ago) does the same among the points made by then. An ID such as
+            V(20260131T020304Z) takes exactly that point.
         type: raw
         default: ""

@@ -69,8 +69,6 @@
           allow_other_swarm: "{{ swarm_creation.allow_other_swarm }}"
           volumes: "{{ __swarm_plan.volumes }}"
           host_storage: "{{ __swarm_plan.host_storage }}"
-          disposable_volumes: "{{ swarm_disposable_volumes }}"
-          shared_volumes: "{{ swarm_shared_volumes }}"
           allow_empty_volumes: "{{ swarm_allow_empty_volumes }}"
           escrow_cluster_id: "{{ __swarm_plan.keys_of }}"
         but: "{{ swarm_creation.but | default([]) }}"

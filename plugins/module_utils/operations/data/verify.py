@@ -11,6 +11,7 @@ import typing as t
 from pathlib import Path
 
 from ...data.docker_command import OneOff
+from ...data.failures import is_fault_of_host
 from ...data.locations import Volumes
 from ...data.lock import exclusive
 from ...data.staging import CONTENT
@@ -21,6 +22,7 @@ from ...errors import CopyFailed, Refused
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room
 from ...host.mounts import is_within
+from ...listing import abridged
 from ...module import Host
 from ...results.data_verify import DataVerifyResult, TrialResult
 from ...results.steps import steps_taken
@@ -66,19 +68,22 @@ class DataVerification:
                         {each["snapshot"]: _names([each]) for each in snapshots}
                     )
                     return TrialResult("untested")
-                self._try(trial, snapshots)
+                limitations = self._try(trial, snapshots)
         except Refused as error:
             return TrialResult("untested", str(error))
         except CopyFailed as error:
-            return TrialResult("failed", str(error))
-        return TrialResult("checked" if trial["check"] else "restored")
+            return TrialResult("untested" if is_fault_of_host(error) else "failed", str(error))
+        return TrialResult(
+            "checked" if trial["check"] else "restored", limitation=abridged(limitations, separator="; ")
+        )
 
     def _require_room(self, snapshots: t.Sequence[Json]) -> None:
         needed = sum(self._downloader.needed_bytes(each, data) for each in snapshots for data in each["data"])
         disk = self._volumes.root / "volumes"
         require_room(disk, needed, attempted=f"restore {_names(snapshots)} in {disk}")
 
-    def _try(self, trial: Json, snapshots: t.Sequence[Json]) -> None:
+    def _try(self, trial: Json, snapshots: t.Sequence[Json]) -> list[str]:
+        """Returns what the check has not covered."""
         images = [each["image"] for each in snapshots if each["restore"]]
         for image in [*images, trial["image"]] if trial["check"] else images:
             self._images.provide(image)
@@ -92,11 +97,12 @@ class DataVerification:
                 }
                 self._downloader.download(snapshot, list(workspaces.values()))
                 contents.update((data, path / CONTENT) for data, path in workspaces.items())
-            if trial["check"]:
-                self._check(trial, {each["target"]: _part(contents[_data(each)], each) for each in trial["mounts"]})
+            if not trial["check"]:
+                return []
+            return self._check(trial, {each["target"]: _part(contents[_data(each)], each) for each in trial["mounts"]})
 
-    def _check(self, trial: Json, mounts: t.Mapping[str, Path]) -> None:
-        self._downloader.docker.check(
+    def _check(self, trial: Json, mounts: t.Mapping[str, Path]) -> list[str]:
+        return self._downloader.docker.check(
             OneOff(self._downloader.local_name(trial["image"]), trial["user"], mounts, trial["environment"]),
             trial["check"],
             attempted="pass the check command",

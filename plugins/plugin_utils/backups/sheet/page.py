@@ -131,6 +131,7 @@ class _Page:
     def _commands(self) -> t.Iterator[str]:
         yield "# 4. Restore. Add your SSH options to the first line, such as -u USER -K. The last line prints the plan."
         vault = " -e @secrets.yml --ask-vault-pass" if self._has_vault else ""
+        yield "export ANSIBLE_STDOUT_CALLBACK=quorate.swarm.summary"
         yield f'play() {{ ansible-playbook -i inventory.yml{vault} "$@"; }}'
         lost = _extra_variable("restore_lost_managers", ",".join(node.address for node in self._managers))
         yield 'restore() { play quorate.swarm.restore "$@" -e restore_move_address=true \\'
@@ -139,6 +140,7 @@ class _Page:
         sources = list(self._archive_sources())
         if self._site.repositories:
             yield "play quorate.swarm.list_backups"
+            yield "# latest takes the newest good copy of each volume, also from incomplete points. Read the plan's warnings."
             sources.insert(0, "-e swarm_recovery_point=latest")
         for source in sources[:1]:
             yield f"restore {source}"

@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.relay import ca
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import COPIES, copies_of, main_repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import is_execution_environment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import DECLARATIONS, Settings
 
 #: The only variables of a backend whose values are printed.
 _PUBLIC = re.compile(r"AWS_(DEFAULT_)?REGION|OS_REGION_NAME|RCLONE_CONFIG_\w+_(TYPE|PROVIDER|REGION)")
@@ -75,6 +75,10 @@ class Site:
                 site._add_archives(number, described(copy))
         if (service := settings.get("swarm_engine_service")) != "docker":
             site.variables["swarm_engine_service"] = service
+        for name in DECLARATIONS:
+            with site._reading(name):
+                if declared := settings.get(name):
+                    site.variables[name] = list(map(str, declared))
         return site
 
     @property

@@ -26,6 +26,7 @@ class SwarmOptions:
     swarm_escrow_file: str = ""
     swarm_escrow_program: str = ""
     swarm_disposable_volumes: list[str] = dataclasses.field(default_factory=list)
+    swarm_rerun_jobs: list[str] = dataclasses.field(default_factory=list)
     swarm_shared_volumes: list[str] = dataclasses.field(default_factory=list)
     swarm_allow_empty_volumes: bool = False
     swarm_accepted_findings: list[str] = dataclasses.field(default_factory=list)
@@ -47,4 +48,5 @@ class SwarmOptions:
     swarm_data_images: list[str] = dataclasses.field(default_factory=list)
     swarm_data_services: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     swarm_data_from: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    swarm_data_points: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     swarm_recovery_point: t.Any = ""

@@ -30,18 +30,18 @@ def choose(wanted, *more, clusters=()):
 @pytest.mark.parametrize(
     ("wanted", "hours"),
     [
-        ("latest", 48),
-        (" 'Latest' ", 48),
+        ("latest", 72),
+        (" 'Latest' ", 72),
         ("20260102T000000Z", 24),
         ("20260104t000000z", 72),
         ("2026-01-02T00:00Z", 24),
         ("2026-01-02 00:59 +01:00", 0),
-        ("1h ago", 48),
+        ("1h ago", 72),
         ("60h ago", 24),
         (START + datetime.timedelta(hours=30), 24),
     ],
 )
-def test_only_its_id_chooses_an_incomplete_point_or_one_from_the_future(wanted, hours):
+def test_only_its_id_chooses_a_point_from_the_future(wanted, hours):
     assert choose(wanted).snapshot == f"blue{hours}"
 
 
@@ -49,7 +49,7 @@ def test_only_its_id_chooses_an_incomplete_point_or_one_from_the_future(wanted, 
     ("wanted", "cause"),
     [
         ("20260102T000001Z", r"none with that ID.*20260104T000000Z \(incomplete\), 20260103T000000Z"),
-        ("2025-12-31T23:59Z", "no complete one was made by then"),
+        ("2025-12-31T23:59Z", "none was made by then"),
         ("newest", "newest"),
     ],
 )
@@ -66,5 +66,5 @@ def test_the_swarm_is_never_guessed():
         choose(red.id, red, clusters=["blue"])
     with pytest.raises(Refused, match="has no recovery points"):
         points.choose([], "latest", [])
-    assert choose("latest", red, clusters=["blue"]) == point(48)
+    assert choose("latest", red, clusters=["blue"]) == point(72, complete=False)
     assert choose(red.id, red) == red

@@ -1,0 +1,40 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tell whether a stored copy is to blame for a failure, or the host that has read it."""
+
+from __future__ import annotations
+
+import re
+
+from ..errors import SwarmError
+
+#: The words of strerror(3), of Go's net package, of HTTP and of the docker command for trouble that any copy would meet.
+_OF_THE_HOST = re.compile(
+    r"no space left on device|disk quota exceeded|cannot allocate memory|out of memory|too many open files"
+    r"|exec format error|cannot connect to the docker daemon|error during connect|error waiting for container"
+    r"|did not finish within",
+    re.IGNORECASE,
+)
+_OF_THE_CONNECTION = re.compile(
+    r"dial tcp|connection (refused|reset|lost|timed out)|i/o timeout|handshake timeout|no such host|broken pipe"
+    r"|unable to open (config file|repo)|wrong password|permission denied|access denied|operation not (permitted|supported)"
+    r"|read-only file system|\b(401 Unauthorized|403 Forbidden|429 Too Many|50[234] [A-Z])",
+    re.IGNORECASE,
+)
+#: docker run could not start the container, the shell could not run a command, or something has sent SIGKILL.
+_NOT_RUN = (125, 126, 127, 137)
+
+
+def is_fault_of_host(error: SwarmError) -> bool:
+    """Whether a failed download, restore command or check command says nothing about the copy."""
+    if error.attempted.startswith("run restic"):
+        return not shows_damage(error)
+    is_stopped = error.details.get("expired") or error.details.get("status") in _NOT_RUN
+    return bool(is_stopped or isinstance(error.__cause__, OSError) or _OF_THE_HOST.search(error.cause))
+
+
+def shows_damage(error: SwarmError) -> bool:
+    """Whether restic has reached the repository, and has failed on what is stored there."""
+    has_exited = error.details.get("status", 0) > 0
+    return has_exited and not (_OF_THE_HOST.search(error.cause) or _OF_THE_CONNECTION.search(error.cause))

@@ -37,6 +37,17 @@ def image_store(engine: Engine, data_root: Path) -> Path:
     return _ROOT if _ROOT.is_dir() else data_root
 
 
+def unused_store(data_root: Path, *, uses_containerd: bool) -> str | None:
+    """`classic` or `containerd` if that image store has images in its usual place, and the engine uses the other one."""
+    with contextlib.suppress(OSError):
+        if uses_containerd:
+            return "classic" if any(data_root.glob("image/*/imagedb/content/sha256/*")) else None
+        for root in (_ROOT, data_root / "containerd/daemon"):
+            if any(root.glob("io.containerd.snapshotter.v1.*/snapshots/*")):
+                return "containerd"
+    return None
+
+
 def _open_files(address: str) -> list[str]:
     """The files of the process that listens on a socket. Its root may come from a flag or from any imported file."""
     credentials = struct.Struct("3i")  # unix(7)

@@ -100,6 +100,7 @@ class DataHealth:
     complete_point: str  #: ID of the newest complete one; empty if there is none
     problem: str  #: why the backups are unknown
     record_problem: str  #: why only the verifications are unknown
+    archive_point: str = ""  #: ID of the newest point with a good archive; empty if there is none
 
     def backup_text(self, volume: VolumeHealth) -> str:
         last = volume.backup
@@ -154,6 +155,8 @@ class SwarmHealth(SwarmSummary):
     archives: list[ArchiveInfo]
     unlock_keys: list[EscrowEntry]  #: without the keys themselves
     data: DataHealth | None = None  #: None without swarm_data_repository
+    #: By name, the activity of each service that is resting or finished, and so lacks no tasks.
+    idle_services: dict[str, str] = dataclasses.field(default_factory=dict)
 
     @property
     def restore_window(self) -> str:

@@ -20,7 +20,8 @@ description:
     constraints until it runs, and a node may be paused briefly. The next run cleans up after an interrupted one.
   - The old specs are read with a temporary, isolated engine that has no network and runs no tasks. Secret values never appear in
     output or on disk outside that engine's private directory.
-  - IDs, timestamps, virtual IPs, and automatically assigned ports and subnets are not preserved. Jobs run again.
+  - IDs, timestamps, virtual IPs, and automatically assigned ports and subnets are not preserved.
+  - A finished job would run again, so it is skipped unless O(objects) lists it as a service.
   - With O(everything), the module recreates another swarm's objects, node settings and swarm settings. That swarm may keep
     running.
   - Check mode reports what would be created, and verifies that the ports and subnets are free.
@@ -146,6 +147,10 @@ objects:
     cannot_run: {description: Why a service cannot run in this swarm. Empty if it can., type: str}
     substitutions: {description: "Replaced parts of a service, such as a constraint or a secret.", type: list, elements: str}
     data: {description: "On which node, and with which local data, each task starts.", type: list, elements: str}
+    was_failing:
+      description: Whether the service was failing or had never started, and is not waited for. False if O(objects) lists it.
+      type: bool
+      version_added: 1.2.0
     stops_first: {description: Whether all tasks of a service stop before the new ones start., type: bool}
 left_out:
   description: Requested objects that are not created or started.
@@ -157,7 +162,7 @@ left_out:
     name: {description: Its name., type: str}
     reason:
       description:
-        - V(job), V(excluded), V(ingress), V(cluster_volume), V(setting), or V(removed_separately) from its stack.
+        - V(job), V(finished), V(excluded), V(ingress), V(cluster_volume), V(setting), or V(removed_separately) from its stack.
         - V(restoring) for a service that stays stopped until the playbook C(quorate.swarm.restore_data) has finished.
       type: str
 replaced:

@@ -16,7 +16,7 @@ from .protobuf import Region, message
 _CREATE, _UPDATE, _REMOVE = 1, 2, 3
 _NODE, _SERVICE, _TASK = 2, 3, 4
 _UPDATE_PAUSED = 2
-_RUNNING, _COMPLETE = 512, 576
+_READY, _RUNNING, _COMPLETE = 384, 512, 576
 #: The ID of our requests. Those of an engine contain its member ID and the time (manager/state/raft/raft.go, reqIDGen).
 _REQUEST_ID = 1
 
@@ -58,14 +58,18 @@ def pause_service(service: Region, spec: bytes, *, previous: bytes | None, reaso
     return _entry(_UPDATE, _SERVICE, service.replaced(changes))
 
 
-def create_task(service: Region, cluster: Region, *, task_id: str, slot: int, placement: Json, now: int) -> bytes:
+def create_task(
+    service: Region, cluster: Region, *, task_id: str, slot: int, placement: Json, now: int, is_delayed: bool = False
+) -> bytes:
     """Create a task as manager/orchestrator/task.go does, but with a placement of its own.
 
     It has no spec version, because the scheduler places all tasks of one version by the rules of one of them.
+    A delayed task gets a node, and starts after the restart delay (manager/orchestrator/taskinit).
     """
     spec, timestamp = service.part(3), message((1, now))
     log_driver = spec.part(2).part(6) or cluster.part(3).part(7).part(1)
     is_job = 12 in service.last
+    desired = _READY if is_delayed else _RUNNING
     task = message(
         (1, task_id.encode()),
         (2, service.part(2).replaced({2: [timestamp], 3: [timestamp]})),
@@ -74,7 +78,7 @@ def create_task(service: Region, cluster: Region, *, task_id: str, slot: int, pl
         (5, slot),
         (8, spec.part(1).octets()),
         (9, message((1, timestamp), (3, b"created"))),
-        (10, _COMPLETE if is_job else _RUNNING),
+        (10, _COMPLETE if is_job else desired),
         (12, message(*((1, endpoint.octets()) for endpoint in spec.parts(8)))),
     )
     if is_job:
@@ -82,6 +86,12 @@ def create_task(service: Region, cluster: Region, *, task_id: str, slot: int, pl
     if log_driver:
         task += message((13, log_driver.octets()))
     return _entry(_CREATE, _TASK, task)
+
+
+def align_task(task: Region, service: Region) -> bytes:
+    """Give a task the placement of its service. Swarm replaces an ended task with another one once its node is gone."""
+    placement = [each.octets() for each in service.part(3).part(2).parts(5)]
+    return _entry(_UPDATE, _TASK, task.replaced({3: [task.part(3).replaced({5: placement})]}))
 
 
 def remove_task(task: Region) -> bytes:

@@ -5,16 +5,19 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import hashlib
 import typing as t
 from pathlib import Path
 
+from ..encoding import Json
 from .history import committed_entries
 from .objects import actions_of, messages_of
 from .protobuf import Region
 from .seal import DoesNotOpen, RaftKeys
 from .snapshot import newest_snapshot
+from .workloads import api_service, api_task
 
 #: TaskState in moby/swarmkit api/types.proto.
 _RUNNING, _COMPLETE, _SHUTDOWN, _FAILED = 512, 576, 640, 704
@@ -74,6 +77,25 @@ def look_up(state_dir: Path, keys: RaftKeys, service_names: t.Container[str], *,
             tasks[object_id] = _task(written, index, action == "remove", tasks.get(object_id))
     found.tasks = list(tasks.values())
     return found
+
+
+def last_workloads(state_dir: Path, keys: RaftKeys) -> list[tuple[Json, list[Json]]]:
+    """Each service with its tasks, in the form of the Engine API. A removed service is as it was at its removal."""
+    services: dict[str, Json] = {}
+    tasks: dict[str, dict[str, Json]] = collections.defaultdict(dict)
+    removed = set()
+    for dummy, action, kind, written in _writes(state_dir, keys, False):
+        object_id = written.part(1).text()
+        if kind == "services":
+            services[object_id] = api_service(written)
+            if action == "remove":
+                removed.add(object_id)
+        elif kind == "tasks" and written.part(4).text() not in removed:
+            own = tasks[written.part(4).text()]
+            own[object_id] = api_task(written)
+            if action == "remove":
+                del own[object_id]
+    return [(service, list(tasks[key].values())) for key, service in services.items()]
 
 
 def _digest(value: Region) -> bytes:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read services, tasks and nodes from a raft store, in the form of the Engine API, as far as placement depends on them.
+"""Read services, tasks and nodes from a raft store, in the form of the Engine API, as far as placement and activity need them.
 
 Field numbers are those of moby/swarmkit api/objects.proto, api/specs.proto and api/types.proto.
 """
@@ -82,11 +82,12 @@ def stored_workloads(state_dir: Path, keys: RaftKeys) -> StoredWorkloads:
 def api_service(service: Region) -> Json:
     spec = service.part(3)
     task = spec.part(2)
-    template: Json = {"ContainerSpec": {"Mounts": [_mount(mount) for mount in task.part(1).parts(8)]}}
+    template: Json = {"ContainerSpec": _container(task.part(1))}
     if 4 in task.last:
         restart = task.part(4)
         template["RestartPolicy"] = {
             "Condition": _CONDITIONS.get(restart.integer(1)),
+            "Delay": restart.part(2).integer(1) * 10**9 + restart.part(2).integer(2),
             "MaxAttempts": restart.integer(3),
         }
     if 5 in task.last:
@@ -96,6 +97,9 @@ def api_service(service: Region) -> Json:
             "MaxReplicas": task.part(5).integer(4),
         }
         template["Placement"] = {name: value for name, value in placement.items() if value}
+    modes: Json = {mode: {} for number, mode in _MODES.items() if number in spec.last}
+    if "Replicated" in modes:
+        modes["Replicated"] = {"Replicas": spec.part(3).integer(1)}
     return {
         "ID": service.part(1).text(),
         "Endpoint": {"Ports": [_port(port) for port in service.part(4).parts(2)]},
@@ -103,9 +107,24 @@ def api_service(service: Region) -> Json:
         "Spec": {
             "Name": spec.part(1).part(1).text(),
             "Labels": _map(spec.part(1), 2),
-            "Mode": {mode: {} for number, mode in _MODES.items() if number in spec.last},
+            "Mode": modes,
+            "EndpointSpec": {"Ports": [_port(port) for port in spec.part(8).parts(2)]},
             "TaskTemplate": template,
         },
+    }
+
+
+def _container(container: Region) -> Json:
+    """Commands may hold passwords, and only their first word tells a job from a server."""
+
+    def first_word(parent: Region, number: int) -> list[str]:
+        return [word.octets().decode(errors="replace") for word in parent.parts(number)][:1]
+
+    return {
+        "Command": first_word(container, 3),
+        "Args": first_word(container, 4),
+        "Healthcheck": {"Test": first_word(container.part(16), 1)},
+        "Mounts": [_mount(mount) for mount in container.parts(8)],
     }
 
 
@@ -125,8 +144,13 @@ def api_task(task: Region) -> Json:
         "ServiceID": task.part(4).text(),
         "Slot": task.integer(5),
         "NodeID": task.part(6).text(),
-        "Status": {"State": _TASK_STATES.get(task.part(9).integer(2))},
+        "Status": {
+            "State": _TASK_STATES.get(task.part(9).integer(2)),
+            "Timestamp": moment_text(task.part(9).part(1).integer(1)),
+            "Err": task.part(9).part(4).octets().decode(errors="replace"),
+        },
         "DesiredState": _TASK_STATES.get(task.integer(10)),
+        **({"JobIteration": {"Index": task.part(16).integer(1)}} if 16 in task.last else {}),
     }
 
 
@@ -174,6 +198,11 @@ def has_container(task: Region) -> bool:
 def has_other_spec(task: Region, service: Region) -> bool:
     """Whether a task was made from another version of its service's spec."""
     return 14 in task.last and task.part(14).integer(1) != service.part(10).integer(1)
+
+
+def has_other_placement(task: Region, service: Region) -> bool:
+    own, wanted = task.part(3).parts(5), service.part(3).part(2).parts(5)
+    return [each.octets() for each in own] != [each.octets() for each in wanted]
 
 
 def _mount(mount: Region) -> Json:

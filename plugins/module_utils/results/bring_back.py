@@ -33,6 +33,7 @@ class Entry(SwarmObject):
     substitutions: list[str] = dataclasses.field(default_factory=list)
     data: list[str] = dataclasses.field(default_factory=list)
     stops_first: bool = False
+    was_failing: bool = False  #: whether the service did not work before either, and is not waited for
 
 
 @dataclasses.dataclass

@@ -8,9 +8,11 @@ from __future__ import annotations
 import collections
 import dataclasses
 import enum
+import functools
 import typing as t
 
 from ..encoding import Json
+from ..engine.activity import Activity
 from ..engine.model import Node, Task, is_job
 from ..engine.placement import may_run, most_per_node, qualifies, rooms
 from ..engine.storage import LocalData, is_anonymous, mounts_of
@@ -72,11 +74,12 @@ class Effect:
     anonymous: tuple[str, ...]  #: targets of volumes that are new for each task
     obstacle: str = ""  #: why a hold cannot keep the tasks
     hold: Hold | None = None  #: the hold that keeps them on the node; its start time is empty
+    is_broken: bool = False  #: whether the service was failing or had never started, with no task that works
 
     @property
     def interrupts(self) -> bool:
         """Whether an application may notice. A stateless replica that has others beside it is no interruption."""
-        return self.is_outage or self.is_job or bool(self.data or self.anonymous)
+        return not self.is_broken and (self.is_outage or self.is_job or bool(self.data or self.anonymous))
 
     @property
     def where(self) -> str:
@@ -112,7 +115,8 @@ class Impact:
     @property
     def stranded(self) -> list[Effect]:
         """The services whose tasks a drain stops without a replacement on another node."""
-        return [effect for effect in self.effects if not effect.is_job and (effect.hold or not effect.has_taker)]
+        stopped = (effect for effect in self.effects if not effect.is_job and (effect.hold or not effect.has_taker))
+        return [effect for effect in stopped if not (effect.is_broken and self.event.returns)]
 
     @property
     def interrupted(self) -> list[str]:
@@ -217,6 +221,8 @@ def impact_of(
     for service in sorted(workloads.services, key=lambda service: service["Spec"]["Name"]):
         if service_ids is None or service["ID"] in service_ids:
             hit = {task.node_id for task in workloads.active_tasks[service["ID"]]}.intersection(node_ids)
+            if hit and event.returns and workloads.activity(service).is_idle:  # its next task waits on that node
+                continue
             effects += [_ServiceOnNode(workloads, service, node_id, away, event).effect() for node_id in sorted(hit)]
             ports += _closed_ports(workloads, service, hit, stopping=node_ids if event.returns else ())
     stopping = sorted(node_ids) if event.returns else ()
@@ -245,8 +251,9 @@ def _closed_ports(
 
 
 def unpinned(workloads: Workloads) -> list[Effect]:
-    """The tasks that Swarm would start without their data if their node failed."""
-    impacts = (impact_of(workloads, [node_id], Event.DRAIN) for node_id in workloads.nodes)
+    """The tasks that Swarm would start without their data if their node failed. A job may run anywhere next time."""
+    servers = {service["ID"] for service in workloads.services if not workloads.runs_to_completion(service)}
+    impacts = (impact_of(workloads, [node_id], Event.DRAIN, service_ids=servers) for node_id in workloads.nodes)
     return [effect for impact in impacts for effect in impact.with_fate(Fate.LEAVES_DATA)]
 
 
@@ -277,6 +284,14 @@ class _ServiceOnNode:
         self.tasks = tuple(task for task in self.all_tasks if task.node_id == node_id)
         self.counts = collections.Counter(task.node_id for task in self.all_tasks)
         self.data = tuple(sorted({data for task in self.tasks for data in workloads.data_of(service, task)}))
+        self.activity = workloads.activity(service)
+
+    @functools.cached_property
+    def _is_broken(self) -> bool:
+        if self.activity not in (Activity.FAILING, Activity.NEVER_STARTED):
+            return False
+        # The only task of a failing service may be running between two crashes.
+        return len(self.all_tasks) == 1 or all(task.state != "running" for task in self.all_tasks)
 
     def effect(self) -> Effect:
         fate = self._fate()
@@ -284,6 +299,7 @@ class _ServiceOnNode:
         is_restarted = restart.get("Condition", "any") == "any" and not restart.get("MaxAttempts")
         is_parked = PARKED in self.labels  # an update would destroy its standby tasks
         goes_on = any(task.state == "running" and task.node_id not in self.away for task in self.all_tasks)
+        is_unawaited = self._is_broken or self.workloads.runs_to_completion(self.service)
         return Effect(
             service_id=self.service["ID"],
             service=self.spec["Name"],
@@ -298,7 +314,8 @@ class _ServiceOnNode:
             may_stay_dead=not (self.is_job or is_restarted or is_parked),
             anonymous=tuple(mount.get("Target") or "" for mount in mounts_of(self.spec) if is_anonymous(mount)),
             obstacle=self._obstacle() if fate is Fate.LEAVES_DATA and self.event.returns else "",
-            hold=self._hold() if fate is Fate.KEPT else None,
+            hold=dataclasses.replace(self._hold(), unawaited=is_unawaited) if fate is Fate.KEPT else None,
+            is_broken=self._is_broken,
         )
 
     def _fate(self) -> Fate:
@@ -335,6 +352,8 @@ class _ServiceOnNode:
         """Whether the service allows a task to run twice for a moment, and the other nodes have room for that."""
         order = (self.spec.get("UpdateConfig") or {}).get("Order")
         if self.mode != "Replicated" or order != "start-first" or self.update not in _UPDATE_ENDED:
+            return False
+        if self._is_broken or self.workloads.runs_to_completion(self.service):  # no replacement would keep running
             return False
         if PLACING in self.labels or self.unreadable:
             return False

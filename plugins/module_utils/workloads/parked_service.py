@@ -9,12 +9,13 @@ import collections
 import dataclasses
 import enum
 import functools
+import shlex
 import typing as t
 
 from ..encoding import Json
 from ..engine.host_storage import HostStorage
 from ..engine.model import Node, Task
-from ..engine.placement import ENDED, REPLACED, may_run
+from ..engine.placement import ENDED, REPLACED, constraints_of, may_run
 from ..engine.storage import LocalData
 from .node_map import Machine, successor_of
 from .overrides.hold_label import HOLD, Hold
@@ -40,7 +41,7 @@ class Verdict:
     slot: Slot
     state: State
     reason: str = ""  #: why it is not settled
-    nodes: tuple[str, ...] = ()  #: IDs of the nodes on which it runs or may start
+    nodes: tuple[str, ...] = ()  #: IDs of the nodes on which it runs or may start, or of the one with its data
     is_empty: bool = False  #: whether it starts without its data
 
 
@@ -84,11 +85,13 @@ class ParkedService:
         home, slots = homes.pop(), tuple(verdict.slot.number for verdict in self.unsettled)
         counts = collections.Counter(verdict.nodes[0] for verdict in self.verdicts)
         if len(counts) == 1:
-            return Hold(home, "", slots=slots, constraints=(f"node.id=={home}",))
+            return Hold(home, "", slots=slots, constraints=(f"node.id=={home}",), unawaited=self.parking.unawaited)
         if counts[home] > min(counts.values()):
             return None
         others = tuple(f"node.id!={node}" for node in sorted(self.workloads.nodes) if node not in counts)
-        return Hold(home, "", slots=slots, constraints=others, max_replicas=counts[home])
+        return Hold(
+            home, "", slots=slots, constraints=others, max_replicas=counts[home], unawaited=self.parking.unawaited
+        )
 
     def _judge(self, slot: Slot) -> Verdict:
         wanted = [task for task in self.tasks if task.slot == slot.number and task.desired not in REPLACED]
@@ -110,12 +113,27 @@ class ParkedService:
                 return dataclasses.replace(self._anywhere(slot, standby), is_empty=True)
             if home is None:
                 return Verdict(slot, State.WAITING, "no node has come back with that data")
-            return Verdict(slot, State.WAITING, f"{home.hostname} cannot take it ({home.state}, {home.availability})")
+            return Verdict(slot, State.WAITING, self._why_not_on(home), (home.id,))
         if standby is None:
             return Verdict(
                 slot, State.NO_STANDBY, "its standby task has failed or was removed by an update", (home.id,)
             )
         return Verdict(slot, State.STARTABLE, standby.error or "its task has not been scheduled", (home.id,))
+
+    def _why_not_on(self, home: Node) -> str:
+        place = next(place for place in self.workloads.places if place.node.id == home.id)
+        unmet = [each for each in constraints_of(self.service["Spec"]) if not place.meets(each)]
+        if not unmet:
+            return f"{home.hostname} cannot take it ({home.state}, {home.availability})"
+        options = [word for each in unmet for word in ("--constraint-rm", each)]
+        if len(self.parking.slots) == 1:
+            options += ["--constraint-add", f"node.id=={home.id}"]
+        # Resolving the image would replace the platform that blocks the tasks.
+        command = shlex.join(["docker", "service", "update", "--detach", "--no-resolve-image", *options, self.name])
+        return (
+            f"its current data is on {home.hostname}, which does not meet {' and '.join(unmet)}. Change that node, or "
+            f"the constraint ({command}), and run quorate.swarm.bring_nodes_back"
+        )
 
     def _judge_task(self, slot: Slot, task: Task) -> Verdict:
         """Judge a slot whose task has a node. The swarm lists a task as running until that node says otherwise."""
@@ -133,7 +151,8 @@ class ParkedService:
             return Verdict(slot, State.SETTLED, is_empty=has_data)
         if is_stored and host is not None and not any(each.running and each.task == task.id for each in host.tasks):
             return Verdict(slot, State.CHANGING, f"{name} has not reported the end of its task yet")
-        if has_data and task.state != "running":
+        is_resting = self.parking.unawaited and task.desired == "ready"
+        if has_data and task.state != "running" and not is_resting:
             return Verdict(slot, State.CHANGING, f"its task on {name} is still {task.state}")
         if has_data and is_stored and slot.outdated and not allow_empty:
             reason = f"it runs, but an unfinished update would move it (docker service rollback {self.name} ends that)"

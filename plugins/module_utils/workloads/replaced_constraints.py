@@ -19,6 +19,8 @@ from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import PARKED
 from .overrides.registry import overrides_of, unreadable_labels, without_readable
 
+_RUNS_AGAIN = "an update would run the job again"
+
 
 @dataclasses.dataclass(frozen=True)
 class NodeConstraint:
@@ -51,15 +53,17 @@ class NodeConstraint:
 
 
 def constraints_on(
-    node_ids: t.Container[str], services: t.Iterable[Json], tasks: t.Sequence[Task]
+    node_ids: t.Container[str], services: t.Iterable[Json], tasks: t.Sequence[Task], finished: t.Container[str] = ()
 ) -> list[NodeConstraint]:
-    """The users' constraints on these node IDs, without temporary ones."""
+    """The users' constraints on these node IDs, without temporary ones. `finished` is from finished_jobs()."""
     found = []
     for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
         spec = without_readable(service["Spec"])
         texts = [text for text in constraints_of(spec) if NodeReference.of(text).node_id in node_ids]
         if texts:
             obstacle = _obstacle(service, tasks, is_pinned=any("==" in text for text in texts))
+            if service["ID"] in finished:
+                obstacle = _RUNS_AGAIN
             found += [NodeConstraint(service["ID"], spec["Name"], text, is_job(spec), obstacle) for text in texts]
     return found
 
@@ -71,7 +75,7 @@ def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str
         counts = spec["Mode"].get("ReplicatedJob") or {}
         runs_once = (counts.get("TotalCompletions") or counts.get("MaxConcurrent") or 1) == 1
         is_unfinished = any(task.service_id == service["ID"] and is_active(task) for task in tasks)
-        return "" if is_pinned and runs_once and is_unfinished else "an update would run the job again"
+        return "" if is_pinned and runs_once and is_unfinished else _RUNS_AGAIN
     is_paused = (service.get("UpdateStatus") or {}).get("State") in ("paused", "rollback_paused")
     if is_paused and not is_pinned and PARKED not in (spec.get("Labels") or {}):
         return "an update would resume its paused rollout"

@@ -10,7 +10,8 @@ import dataclasses
 import typing as t
 
 from ..encoding import Json
-from ..engine.model import Task, is_job
+from ..engine.activity import runs_to_completion
+from ..engine.model import Task
 from ..engine.placement import Place, is_active, rooms
 from .overrides.placing_label import PLACING
 from .overrides.registry import overrides_of
@@ -72,13 +73,14 @@ def judge(service: Json, places: t.Sequence[Place], tasks: t.Sequence[Task]) -> 
     mode: Json = service["Spec"].get("Mode") or {}
     replicas = (mode.get("Replicated") or {}).get("Replicas") or 0
     update = (service.get("UpdateStatus") or {}).get("State") or ""
-    own = [task for task in tasks if task.service_id == service["ID"] and is_active(task)]
+    history = [task for task in tasks if task.service_id == service["ID"]]
+    own = list(filter(is_active, history))
     running = sum(task.state == "running" for task in own)
     current = collections.Counter(task.node_id for task in own if task.node_id)
     reservations = (template.get("Resources") or {}).get("Reservations") or {}
     mounts = (template.get("ContainerSpec") or {}).get("Mounts") or ()
     for verdict, applies, reason in (
-        ("job", is_job(service["Spec"]), "it is a job"),
+        ("job", runs_to_completion(service["Spec"], history), "it is a job"),
         ("global", "Replicated" not in mode, "it has a task on every node"),
         ("not_judged", reservations.get("GenericResources"), "it reserves generic resources"),
         ("not_judged", any(mount.get("Type") == "cluster" for mount in mounts), "it mounts cluster volumes"),

@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settin
     NetworkSettings,
     settings_for_rejoin,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import finished_jobs, global_reruns
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match, former_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
@@ -82,7 +83,7 @@ def plan_join(
     record = unfinished_rejoin(info, view.cluster_id)
     own_ids = {record.node_id if record else "", info.node_id if rejoin else ""} - {""}
     replaces = _replaced_ids(info, view, former, own_ids, workloads)
-    constraints = constraints_on(replaces, workloads.services, workloads.tasks)
+    constraints = constraints_on(replaces, workloads.services, workloads.tasks, finished_jobs(workloads))
     step = JoinStep(rejoin, replaces, address)
     lines = [f"{host}: {constraint.planned()}" for constraint in constraints]
     gone = None if replaces else predecessor(info, view, removed)
@@ -107,6 +108,7 @@ def plan_join(
         lines += dataclasses.replace(impact.with_idle_nodes(replaces), ports=(), containers=()).lines()
     else:
         lines += _impact_lines(host, impact)
+    lines += global_reruns(workloads, replaces)
     places = [place for place in workloads.places if place.node.id in replaces]
     for place in places:
         lines += check_data(host, info, workloads, place, is_same_host=bool(own_ids), attempted=attempted)

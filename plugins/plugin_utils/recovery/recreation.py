@@ -25,6 +25,7 @@ RUN_AGAIN = "Run again to finish."
 #: By the reasons that swarm_bring_back returns.
 _LEFT_OUT = {
     "job": "because a job would run again. To create it: replay_only={selector}",
+    "finished": "because this finished job would run again. To create it: bring_back={selector}",
     "excluded": "by replay_except",
     "no_data": "because its data was not restored",
     "ingress": "because this swarm has another ingress network, which published ports use. To replace that, remove it first",
@@ -118,6 +119,8 @@ def source_lines(play: Play, result: BringBackResult) -> list[str]:
 def planned_details(entry: Entry) -> list[str]:
     """The substitutions in a service, and where its tasks will start."""
     details = [f"will use {text}" for text in entry.substitutions]
+    if entry.was_failing:
+        details.append("did not work before either, and will not be waited for")
     if entry.stops_first:
         details.append("has local data, so all its tasks will stop before the new ones start")
     details += [f"{'when started' if entry.held else 'will start'}: {text}" for text in entry.data]
@@ -189,12 +192,15 @@ def expected_applications(play: Play) -> Expected:
     found = manager_outcome(play, "found").read_as(BringBackResult)
     made = manager_outcome(play, "made").value
     entries = [entry for entry in (made.objects if made else ()) if entry.kind == "services"]
+    excused = {entry.name: "it did not work before either" for entry in entries if entry.was_failing}
+    excused.update({entry.name: "replay_start is false" for entry in entries if entry.held})
+    entries = [entry for entry in entries if not entry.was_failing]
     started = [entry.name for entry in entries if not entry.held and (entry.created or entry.released or entry.resumed)]
     return Expected(
         swarms=[play.required("plan", RecreationPlan).cluster_id],
         services=[*started, *left_stopped(found)],
         may_have_no_replicas=True,
-        excused_services={entry.name: "replay_start is false" for entry in entries if entry.held},
+        excused_services=excused,
     )
 
 

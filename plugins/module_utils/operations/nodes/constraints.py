@@ -14,10 +14,13 @@ import typing as t
 from ...engine.client import Engine
 from ...engine.model import Node
 from ...engine.placement import is_active
+from ...engine.storage import Policy
 from ...errors import ELECTION_ERRORS
 from ...wait import watch
+from ...workloads.finished_jobs import finished_jobs
 from ...workloads.overrides.hold_label import Hold
 from ...workloads.replaced_constraints import constraints_on, with_node_replaced
+from ...workloads.workload import read_workloads
 
 
 def carry_over(
@@ -34,7 +37,8 @@ def carry_over(
     affected = [service for service in engine.services() if replaced(service["Spec"]) != service["Spec"]]
     if not affected:
         return False, []
-    constraints = constraints_on(old_ids, affected, engine.tasks())
+    workloads = read_workloads(engine, Policy())
+    constraints = constraints_on(old_ids, affected, workloads.tasks, finished_jobs(workloads))
     left_alone = {constraint.service_id for constraint in constraints if constraint.obstacle}
     changing = [service for service in affected if service["ID"] not in left_alone]
     if not check:

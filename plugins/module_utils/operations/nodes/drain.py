@@ -53,6 +53,7 @@ class DrainPlan:
         first: Service IDs of tasks whose replacements can run before they stop.
         gaps: The services' downtime.
         impact: The answer of the workload model.
+        unawaited: IDs of the jobs and the broken services, whose replacements need not run.
     """
 
     node: Node
@@ -63,6 +64,7 @@ class DrainPlan:
     first: frozenset[str]
     gaps: Downtime
     impact: Impact
+    unawaited: frozenset[str] = frozenset()
 
     def summary(self) -> DrainSummary:
         """Return the drain as the modules report it."""
@@ -87,6 +89,7 @@ def plan_drain(node: Node, workloads: Workloads, event: Event, *, avoid: t.Itera
     names = {service["ID"]: service["Spec"]["Name"] for service in workloads.services}
     leaving = {node.id, *(other.id for other in workloads.nodes.values() if avoided & {other.id, other.hostname})}
     impact = impact_of(workloads, [node.id], event, avoid=leaving)
+    jobs = {each["ID"] for each in workloads.services if workloads.runs_to_completion(each)}
     return DrainPlan(
         node,
         services={task.service_id: names.get(task.service_id, task.service_id) for task in here},
@@ -96,6 +99,7 @@ def plan_drain(node: Node, workloads: Workloads, event: Event, *, avoid: t.Itera
         first=frozenset(effect.service_id for effect in impact.with_fate(Fate.MOVES_FIRST)),
         gaps=Downtime(_running(workloads.tasks)),
         impact=impact,
+        unawaited=frozenset(jobs.union(effect.service_id for effect in impact.effects if effect.is_broken)),
     )
 
 
@@ -120,9 +124,14 @@ def undrained(load: DrainPlan, tasks: t.Sequence[Task]) -> list[str]:
     """List why a drain is incomplete: tasks that have not stopped, or do not run elsewhere yet.
 
     The tasks of a node that is down are replaced elsewhere, but nobody hears that they have stopped. A slot without a
-    task that should run is one that the service has given up. Stranded services and jobs are not waited for.
+    task that should run is one that the service has given up. Stranded services and jobs are not waited for. A task
+    that waits for its restart delay stays on a drained node until that has passed.
     """
-    stopping = [task for task in _alive(tasks, load.node) if task.desired != "complete"]
+    stopping = [
+        task
+        for task in _alive(tasks, load.node)
+        if task.desired != "complete" and not (task.desired == "ready" and task.service_id in load.unawaited)
+    ]
     alive = [task.service_id for task in stopping] if load.node.state == "ready" else []
     reasons = [
         f"{alive.count(service_id)} task(s) of {load.services.get(service_id, service_id)} have not stopped"
@@ -133,7 +142,7 @@ def undrained(load: DrainPlan, tasks: t.Sequence[Task]) -> list[str]:
         slot = (task.service_id, task.slot)
         if slot in load.movable and task.node_id != load.node.id and task.desired not in REPLACED:
             replacements.setdefault(slot, []).append(task)
-    for service_id in sorted(load.services.keys() - load.stranded):
+    for service_id in sorted(load.services.keys() - load.stranded - load.unawaited):
         waiting = [
             task
             for slot, found in replacements.items()

@@ -13,6 +13,7 @@ import functools
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import Activity
 from ...engine.creation import (
     VXLAN_IDS,
     body_of,
@@ -74,6 +75,7 @@ class BringBack:
         # What _read() finds in the archive or the log:
         self.is_same_swarm = True
         self.known: dict[str, PastObject] = {}
+        self.activities: dict[str, Activity] = {}  # by former service ID
         self.words: list[str] = []
         self.selection = Selection()
         self.wanted: dict[str, PastObject] = {}  # to create or set back
@@ -124,6 +126,8 @@ class BringBack:
             self.known = former.objects
             self.words = resolved_words(self.names, self.known.values(), self.by_name)
             self.selection = self._select()
+            self.activities = former.activities()
+            self._leave_out_finished()
             chosen = [*self.selection.missing, *self._to_update()]
             for found in self.known.values():
                 if key_of(found) in PREDEFINED:
@@ -153,6 +157,13 @@ class BringBack:
 
     def _select(self) -> Selection:
         return choose(self.words, self.known.values(), self.by_name)
+
+    def _leave_out_finished(self) -> None:
+        """Creating a finished job runs it again, so it has to be named as a service."""
+        for found in list(self.selection.missing):
+            if self.activities.get(found.id) is Activity.FINISHED and f"service/{found.name}" not in self.words:
+                self.selection.missing.remove(found)
+                self.selection.left_out[key_of(found)] = "job" if self.params["everything"] else "finished"
 
     def _to_update(self) -> list[PastObject]:
         """The existing services that get their former spec."""
@@ -306,6 +317,8 @@ class BringBack:
     def _plan_tasks(self, change: Change) -> None:
         """Find out whether a service can run, and where its tasks have to start."""
         change.entry.cannot_run = self._why_not_runnable(change.body)
+        was_broken = self.activities.get(change.former_id) in (Activity.FAILING, Activity.NEVER_STARTED)
+        change.entry.was_failing = was_broken and f"service/{change.entry.name}" not in self.words
         change.is_stuck = bool(change.entry.cannot_run) and wants_tasks(change.body)
         if not local_data(change.body, self.swarm.policy):
             return
@@ -428,6 +441,10 @@ class BringBack:
         return False
 
     def _require_running(self, changes: t.Iterable[Change]) -> None:
-        stuck = [f"service {each.entry.name}: {each.entry.cannot_run}" for each in changes if each.is_stuck]
+        stuck = [
+            f"service {each.entry.name}: {each.entry.cannot_run}"
+            for each in changes
+            if each.is_stuck and not each.entry.was_failing
+        ]
         if stuck:
             raise UpdateFailed("start all services", "; ".join(stuck), "Everything else was done")

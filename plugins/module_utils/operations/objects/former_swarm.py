@@ -15,17 +15,20 @@ import typing as t
 from pathlib import Path
 
 from ...encoding import Json
+from ...engine.activity import Activity, activity_of
 from ...engine.client import Engine
+from ...engine.model import Task
 from ...engine.private import require_programs
 from ...errors import BadArchive
 from ...file_names import NODE_KEY
 from ...module import Host
-from ...raft.lookup import Lookup, look_up
+from ...raft.lookup import Lookup, last_workloads, look_up
 from ...raft.past import PastObject, past_objects, put_back
 from ...raft.store import RaftContents
 from ...state.facts import check_state
 from ...state.node_keys import fitting_key, open_node_key, parse_node_key, parse_unlock_keys, raft_keys
 from ...wait import wait_for
+from ...workloads.overrides.registry import overrides_of
 from ..backups.check import opened
 from ..backups.drill import Drill, folder_beside
 
@@ -50,6 +53,14 @@ class FormerSwarm:
     def look_up(self, service_names: t.Container[str]) -> Lookup:
         """See raft.lookup.look_up()."""
         return look_up(self._copy, self._keys, service_names)
+
+    def activities(self) -> dict[str, Activity]:
+        """What each service was doing last, by ID. One that an operation had stopped or held is left out."""
+        return {
+            service["ID"]: activity_of(service["Spec"], map(Task.from_api, tasks))
+            for service, tasks in last_workloads(self._copy, self._keys)
+            if tasks and not overrides_of(service["Spec"])
+        }
 
     def with_values(self, ids: t.Collection[str]) -> dict[str, PastObject]:
         """These objects by ID, with the values of secrets and configs."""

@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import activity_of
 from ...engine.client import Engine
 from ...engine.creation import VXLAN_IDS, body_of, differences, id_of, name_of, with_ids
 from ...engine.model import Task
@@ -165,7 +166,8 @@ class Recreation:
                 if service_id not in started:
                     continue
                 own = [task for task in tasks if task.service_id == service_id]
-                if _has_failed(service) or has_all_tasks(service, own):
+                is_excused = started[service_id].entry.was_failing or activity_of(service["Spec"], own).is_idle
+                if is_excused or _has_failed(service) or has_all_tasks(service, own):
                     waiting.pop(service_id, None)
                 else:
                     waiting[service_id] = self._describe_tasks(service, own)

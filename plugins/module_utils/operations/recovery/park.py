@@ -19,21 +19,37 @@ import time
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import Activity
 from ...engine.host_storage import HostStorage
-from ...engine.model import Task
-from ...engine.placement import ENDED, REPLACED, Place, qualifies
+from ...engine.model import Task, is_job
+from ...engine.placement import ENDED, REPLACED, Place, constraints_of, qualifies
+from ...engine.purpose import Purpose, purpose_of, restart_condition
+from ...engine.running_tasks import is_restarted
 from ...engine.storage import Policy
 from ...moment import moment
 from ...raft import edits
+from ...raft.protobuf import Region
 from ...raft.update_config import with_update_config
-from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, has_container, has_other_spec, is_plugin
+from ...raft.workloads import (
+    StoredWorkloads,
+    api_node,
+    api_service,
+    api_task,
+    has_container,
+    has_other_placement,
+    has_other_spec,
+    is_plugin,
+)
 from ...workloads.current_copy import TaskRun
 from ...workloads.data_location import DataLocator
+from ...workloads.finished_jobs import global_reruns
 from ...workloads.impact import Event, Impact, impact_of
+from ...workloads.node_constraints import NodeReference, constraint_changes, is_pin, with_node
 from ...workloads.node_map import Machine, successor_of
 from ...workloads.overrides.hold_label import HOLD, Hold, replaced_settings
 from ...workloads.overrides.parking_label import NO_PLATFORM, PARKED, Parking, Slot
 from ...workloads.overrides.registry import without_readable
+from ...workloads.overrides.spec_edits import placement_of, with_constraints
 from ...workloads.workload import Workloads
 from .renaming import Renaming
 
@@ -64,20 +80,102 @@ class ParkingPlan:
         hostnames: t.Mapping[str, str] | None = None,
     ) -> None:
         self._renaming = Renaming.of(stored, hostnames or {})
-        stored = self._renaming.stored
-        self._stored, self._node_id, self._here, self._hosts = stored, node_id, here, [here, *hosts]
+        self._node_id, self._here, self._hosts = node_id, here, [here, *hosts]
+        self._load(self._renaming.stored, policy)
+        self._pin_lines: list[str] = []
+        if carried := self._carry_pins():
+            self._load(dataclasses.replace(self._stored, services={**self._stored.services, **carried}), policy)
+
+    def _load(self, stored: StoredWorkloads, policy: Policy) -> None:
+        self._stored = stored
         self._services = {key: api_service(each) for key, each in stored.services.items() if not is_plugin(each)}
         self._workloads = Workloads(
             [{**each, "Spec": without_readable(each["Spec"], (PARKED, HOLD))} for each in self._services.values()],
             [Task.from_api(api_task(task)) for task in stored.tasks.values()],
             [Place.from_api(api_node(node)) for node in stored.nodes.values()],
             policy,
-            containers={**{host.node_id: host.containers for host in hosts}, node_id: here.containers},
+            containers={
+                **{host.node_id: host.containers for host in self._hosts[1:]},
+                self._node_id: self._here.containers,
+            },
             shared={host.node_id: host.shared for host in self._hosts},
         )
         self._tasks: dict[str, list[Task]] = collections.defaultdict(list)
         for task in self._workloads.tasks:
             self._tasks[task.service_id].append(task)
+
+    def _carry_pins(self) -> dict[str, Region]:
+        """The services that have moved with their data since the store was written, each pinned to its new node."""
+        carried = {}
+        for service in filter(self._may_park, self._workloads.services):
+            before = constraints_of(service["Spec"])
+            if not any(map(is_pin, before)) or not (slot := self._moved_slot(service)):
+                continue
+            changes = {each: self._pin_to(slot, each) for each in before if is_pin(each)}
+            stored, spec = self._stored.services[service["ID"]], self._services[service["ID"]]["Spec"]
+            placement = {
+                **placement_of(spec),
+                "Constraints": [changes.get(each, each) for each in constraints_of(spec)],
+            }
+            changed = edits.changed_spec(stored, labels=spec["Labels"], placement=placement)
+            carried[service["ID"]] = Region.of(edits.with_spec(stored, changed))
+            self._pin_lines += constraint_changes(spec["Name"], changes.items())
+        return carried
+
+    def _moved_slot(self, service: Json) -> Slot | None:
+        """A slot of a service whose data is all on one host on which the store has none of its tasks."""
+        unpinned = with_constraints(
+            service["Spec"], [each for each in constraints_of(service["Spec"]) if not is_pin(each)]
+        )
+        slots, tasks = self._slots({**service, "Spec": unpinned}), self._workloads.active_tasks[service["ID"]]
+        before = {self._workloads.hostname(task.node_id) for task in tasks}
+        hosts = [host for host in self._hosts if {host.hostname} == {slot.hostname for slot in slots}]
+        if not hosts or not tasks or hosts[-1].hostname in before:
+            return None
+        pinned_at = max(moment(task.created) for task in tasks)
+        return slots[0] if all(self._arrival(service, slot, hosts[-1]) > pinned_at for slot in slots) else None
+
+    def _arrival(self, service: Json, slot: Slot, host: HostStorage) -> int:
+        """When a host last started a slot, or its data was made the current one there; 0 if it lacks that data."""
+        data = slot.data(service, self._workloads.policy)
+        if not self._data(service, slot) or not host.has(data):
+            return 0
+        chosen = (copy.chosen for copy in map(host.copy_of, data) if copy)
+        return max([*chosen, *(each.created for each in host.containers_of(service["ID"], slot.number))])
+
+    def _pin_to(self, slot: Slot, pin: str) -> str:
+        """A node that the store lacks will join with a new ID, so only its host name can be used."""
+        if NodeReference.of(pin).hostname:
+            return with_node(pin, slot.hostname)
+        return with_node(pin, slot.node) if slot.node in self._workloads.nodes else f"node.hostname=={slot.hostname}"
+
+    def _may_park(self, service: Json) -> bool:
+        spec = service["Spec"]
+        return "Replicated" in spec["Mode"] and PARKED not in spec["Labels"] and not self._is_left_to_end(service)
+
+    def _is_marked(self, service: Json) -> bool:
+        return not {PARKED, HOLD}.isdisjoint(self._services[service["ID"]]["Spec"]["Labels"])
+
+    def _is_left_to_end(self, service: Json) -> bool:
+        """Whether it is a running job that Swarm never restarts. It may have finished since, so it gets no standby task."""
+        spec, tasks = service["Spec"], self._workloads.active_tasks[service["ID"]]
+        runs_once = (
+            "Replicated" in spec["Mode"] and purpose_of(spec) is Purpose.JOB and restart_condition(spec) == "none"
+        )
+        return runs_once and {task.state for task in tasks} == {"running"} and not self._is_marked(service)
+
+    def _is_unawaited(self, service: Json) -> bool:
+        if self._is_marked(service):  # the operation has stopped its tasks
+            spec = self._services[service["ID"]]["Spec"]
+            earlier = Parking.of(spec) or Hold.of(spec["Labels"])
+            return earlier is not None and earlier.unawaited
+        is_down = all(task.state != "running" for task in self._workloads.active_tasks[service["ID"]])
+        is_broken = is_down and self._workloads.activity(service) in (Activity.FAILING, Activity.NEVER_STARTED)
+        return is_broken or self._workloads.runs_to_completion(service)
+
+    def _is_periodic(self, service: Json) -> bool:
+        """Whether its restart delay is a timer."""
+        return self._workloads.runs_to_completion(service) and is_restarted(service["Spec"], "complete")
 
     @functools.cached_property
     def parked(self) -> list[tuple[Json, Parking]]:
@@ -87,17 +185,16 @@ class ParkingPlan:
         may_stay_dead = {effect.service_id for effect in effects if effect.may_stay_dead}
         found = []
         for service in sorted(self._workloads.services, key=lambda each: each["Spec"]["Name"]):
-            if "Replicated" not in service["Spec"]["Mode"] or PARKED in service["Spec"]["Labels"]:
+            if not self._may_park(service):
                 continue
             slots = self._slots(service)
             blocked = any(self._data(service, slot) for slot in slots)
-            is_marked = not {PARKED, HOLD}.isdisjoint(self._services[service["ID"]]["Spec"]["Labels"])
             # Releasing a service would resume its paused update.
             needs_standby = service["ID"] in may_stay_dead and not any(slot.outdated for slot in slots)
-            if blocked or is_marked or needs_standby:
+            if blocked or self._is_marked(service) or needs_standby:
                 placement = service["Spec"]["TaskTemplate"].get("Placement") or {}
                 platforms = tuple(placement.get("Platforms", ()))
-                found.append((service, Parking(slots, blocked, platforms)))
+                found.append((service, Parking(slots, blocked, platforms, self._is_unawaited(service))))
         return found
 
     @functools.cached_property
@@ -128,6 +225,7 @@ class ParkingPlan:
         managers = [node.id for node in self._workloads.nodes.values() if node.role == "manager"]
         blocked = {service["ID"] for service, parking in self.parked if parking.blocked}
         blocked.update(service["ID"] for service, dummy in self._jobs)
+        blocked.update(service["ID"] for service in self._workloads.services if self._is_left_to_end(service))
         impact = impact_of(self._workloads, managers, Event.RESTART, service_ids=self._services.keys() - blocked)
         running = [host.node_id for host in self._hosts if host.node_id in managers]
         return dataclasses.replace(impact, ports=impact_of(self._workloads, running, Event.RESTART).ports)
@@ -141,18 +239,46 @@ class ParkingPlan:
     def lines(self) -> list[str]:
         """What will happen to the applications."""
         idle = self._workloads.nodes.keys() - {host.node_id for host in self._hosts}
-        lines = [*self._renaming.lines, *self.impact.with_idle_nodes(idle).lines()]
+        lines = [*self._renaming.lines, *self._pin_lines, *self.impact.with_idle_nodes(idle).lines()]
         here = [host for host in self._hosts if host.hostname == self._here.hostname]  # also as it is about to be
         for effect in self.global_impact.effects:
             if effect.node_id == self._node_id and not any(host.has(effect.data) for host in here):
                 lines.append(f"Global {effect.where}; its task on {self._here.hostname} will start WITHOUT that data")
         for service, parking in self.parked:
             lines += [self._describe_slot(service, slot) for slot in parking.slots if self._data(service, slot)]
-        return [*lines, *(self._describe_job(service, slot) for service, slot in self._jobs)]
+        return [*lines, *(self._describe_job(service, slot) for service, slot in self._jobs), *self._job_lines()]
+
+    def _job_lines(self) -> t.Iterator[str]:
+        """Name the jobs that may run again, or will not end their run."""
+        staying = {host.node_id for host in self._hosts}.intersection(
+            node.id for node in self._workloads.nodes.values() if node.role == "worker"
+        )
+        yield from global_reruns(self._workloads, self._workloads.nodes.keys() - staying - {self._node_id})
+        described = {service["ID"] for service, dummy in self._jobs}
+        for service in self._workloads.services:
+            spec, name = service["Spec"], service["Spec"]["Name"]
+            if service["ID"] in described or self._workloads.activity(service) is not Activity.RUNNING:
+                continue
+            if self._is_left_to_end(service):
+                yield f"job {name} was running, and will not be started again. To run it: docker service update --force {name}"
+            elif is_job(spec) or (purpose_of(spec) is not Purpose.SERVER and not is_restarted(spec, "complete")):
+                yield f"{name} was running, and may run again even if it has finished since"
+        for service, parking in self.parked:
+            if parking.unawaited and self._is_periodic(service):
+                yield f"periodic job {service['Spec']['Name']} will next run after its full restart delay"
+
+    def _aligned_tasks(self) -> t.Iterator[bytes]:
+        """The entries that keep idle jobs from running because their placement has changed since their last run."""
+        for service in self._workloads.services:
+            if self._is_marked(service) or not self._workloads.activity(service).is_idle:
+                continue
+            stored = self._stored.services[service["ID"]]
+            completed = (self._stored.tasks[task.id] for task in self._tasks[service["ID"]] if task.state == "complete")
+            yield from (edits.align_task(task, stored) for task in completed if has_other_placement(task, stored))
 
     def entries(self) -> list[bytes]:
         """The log entries that park the services."""
-        entries = list(self._renaming.entries)
+        entries = [*self._renaming.entries, *self._aligned_tasks()]
         entries += [entry for service, parking in self.parked for entry in self._entries(service, parking)]
         for service, slot in self._jobs:
             if self._is_pinned(service, slot):
@@ -167,13 +293,19 @@ class ParkingPlan:
                 ]
         return entries
 
-    def _task(self, service: Json, slot: Slot, constraint: str) -> bytes:
+    def _task(self, service: Json, slot: Slot, constraint: str, *, is_delayed: bool = False) -> bytes:
         """The log entry that creates a task with one more constraint than its service has."""
         stored, cluster = self._stored.services[service["ID"]], next(iter(self._stored.clusters.values()))
         own = service["Spec"]["TaskTemplate"].get("Placement") or {}
         placement = {**own, "Constraints": [*own.get("Constraints", ()), constraint]}
         return edits.create_task(
-            stored, cluster, task_id=slot.standby, slot=slot.number, placement=placement, now=int(time.time())
+            stored,
+            cluster,
+            task_id=slot.standby,
+            slot=slot.number,
+            placement=placement,
+            now=int(time.time()),
+            is_delayed=is_delayed,
         )
 
     def _entries(self, service: Json, parking: Parking) -> t.Iterator[bytes]:
@@ -193,7 +325,12 @@ class ParkingPlan:
             if task.state != "running" or task.node_id != homes[task.slot]:  # it could start anywhere, or has moved
                 yield edits.remove_task(self._stored.tasks[task.id])
         for slot in parking.slots:
-            yield self._task(service, slot, f"node.labels.{slot.gate(service)}=={slot.standby}")
+            yield self._task(
+                service,
+                slot,
+                f"node.labels.{slot.gate(service)}=={slot.standby}",
+                is_delayed=parking.unawaited and self._is_periodic(service),
+            )
 
     def _slot(self, service: Json, number: int) -> Slot:
         """Find where a slot ran last. The hosts may know of a newer task than the store does."""

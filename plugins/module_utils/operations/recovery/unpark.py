@@ -208,7 +208,8 @@ def _where(service: ParkedService, verdict: Verdict) -> str:
 def _waiting(service: ParkedService, verdict: Verdict) -> Replica:
     slot = verdict.slot
     message = f"{service.name}.{slot.number} ({_where(service, verdict)}) stays parked: {verdict.reason}."
-    if service.data(slot) and verdict.state is State.WAITING and not slot.outdated:
+    has_survived = any(service.workloads.nodes[key].state == "ready" for key in verdict.nodes)
+    if service.data(slot) and verdict.state is State.WAITING and not slot.outdated and not has_survived:
         command = f"docker node update --label-add {slot.gate(service.service)}={slot.standby} NODE"
         message += f" To start it on a node to which you have restored the data: {command}"
     return _replica(service, verdict, message)

@@ -20,6 +20,7 @@ from ...engine.activity import has_started
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.placement import ENDED, REPLACED, qualifies
+from ...engine.purpose import Purpose, purpose_of
 from ...engine.storage import Policy
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment_text
@@ -50,6 +51,8 @@ def endangered(workloads: Workloads) -> list[Effect]:
     effects: list[Effect] = []
     for service in workloads.services:
         if "Replicated" in service["Spec"]["Mode"] and not _is_controlled(service["Spec"]):
+            if purpose_of(service["Spec"]) is Purpose.JOB:  # a hold could start it, and it may run anywhere
+                continue
             effects += _effects_on(workloads, service, history[service["ID"]])
     return effects
 

@@ -13,6 +13,7 @@ import functools
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import Activity, activity_of, runs_to_completion
 from ...engine.client import Engine
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, UpdateFailed
 from ...module import Host
@@ -46,10 +47,13 @@ class _Move:
         final = original_spec(spec, keep=TASK_COUNT_OVERRIDES)
         if request["constraints"] is not None:
             final = with_constraints(final, request["constraints"])
-        occupied = occupied_slots(final, engine.tasks(service_id=service["ID"]))
+        history = engine.tasks(service_id=service["ID"])
+        occupied = occupied_slots(final, history)
         wanted = {task["slot"]: task["node"] for task in request["tasks"]}
         unknown = set(wanted.values()).difference(node.id for node in engine.nodes())
         cause = f"the swarm has no node {min(unknown)}" if unknown else why_unmovable(spec, occupied, wanted)
+        if not cause and occupied != wanted and activity_of(spec, history) is Activity.FINISHED:
+            cause = "it is a finished job, which would run again"
         if cause:
             raise Refused(f"send the tasks of {spec['Name']} back", cause, "Nothing was changed")
         return cls(service["ID"], spec, final, occupied, wanted)
@@ -111,6 +115,8 @@ def _wait_until_running(engine: Engine, move: _Move, timeout: float) -> None:
         tasks = sorted(engine.tasks(service_id=move.service_id), key=lambda task: task.created)
         back = [task for task in tasks if move.wanted.get(task.slot) == task.node_id]
         running = {task.slot for task in back if (task.state, task.desired) == ("running", "running")}
+        if runs_to_completion(move.final, tasks):
+            running.update(task.slot for task in back if task.state == "complete")
         errors = {task.slot: task.error for task in tasks if task.error}
         return [f"task {slot}: {errors.get(slot, 'not running')}" for slot in sorted(move.wanted.keys() - running)]
 

@@ -44,6 +44,7 @@ class Hold:
     #: Whether it was placed when a quorum returned, so that no operation is about to stop the node.
     after_outage: bool = False
     move: str = ""  #: the ID of the move of data that needs it until its services stop
+    unawaited: bool = False  #: whether its tasks only have to get their node back, because it is a job or was failing
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str] | None) -> Hold | None:

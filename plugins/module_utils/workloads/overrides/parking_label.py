@@ -56,6 +56,7 @@ class Parking:
     slots: tuple[Slot, ...]
     blocked: bool  #: whether new tasks are kept from starting, because the service has local data
     platforms: tuple[Json, ...] = ()  #: the service's own platforms
+    unawaited: bool = False  #: whether its tasks need not keep running, because it is a job or was failing
 
     @classmethod
     def of(cls, spec: Json) -> Parking | None:
@@ -66,13 +67,16 @@ class Parking:
             return None
 
     def label(self) -> str:
-        return json.dumps({"version": VERSION, **dataclasses.asdict(self)}, separators=(",", ":"))
+        record = {"version": VERSION, **dataclasses.asdict(self)}
+        if not self.unawaited:
+            del record["unawaited"]
+        return json.dumps(record, separators=(",", ":"))
 
 
 def _parse(value: str) -> Parking:
     record = json_record(value, VERSION, slots=list, blocked=bool, platforms=list)
     slots = tuple(Slot(**slot) for slot in record["slots"])
-    return Parking(slots, record["blocked"], tuple(record["platforms"]))
+    return Parking(slots, record["blocked"], tuple(record["platforms"]), bool(record.get("unawaited")))
 
 
 def without_parking(spec: Json) -> dict[str, t.Any]:

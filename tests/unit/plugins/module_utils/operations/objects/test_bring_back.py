@@ -40,6 +40,10 @@ class Store:
         self.answers = {kind: [] for kind in ("services", "secrets", "networks", "nodes", "cluster_volumes")}
         self.answers["swarm"] = [{"Spec": {}}]
         self.lookup = Lookup(hostnames={f"id-{name}": name for name in ("m1", "w1", "w2", "lost")})
+        self.doing = {}
+
+    def activities(self):
+        return self.doing
 
     def add_service(self, service, *nodes, removed=9):
         """Its tasks ran on these nodes until it was removed."""

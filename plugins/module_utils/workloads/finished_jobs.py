@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The jobs that must not run again, and when Swarm runs them by itself. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..engine.activity import Activity
+from ..engine.placement import qualifies
+from .overrides.hold_label import HOLD, Hold
+from .overrides.parking_label import PARKED
+from .workload import Workloads
+
+
+def finished_jobs(workloads: Workloads) -> set[str]:
+    """The IDs of the finished jobs. A task that has ended under a hold or a parking was stopped by an operation."""
+    notes = (Hold.of(node.labels) for node in workloads.nodes.values())
+    noted = {task_id for note in notes if note for task_id in note.tasks}
+    interrupted = {task.service_id for task in workloads.tasks if task.id in noted}
+    return {
+        service["ID"]
+        for service in workloads.services
+        if workloads.activity(service) is Activity.FINISHED
+        and service["ID"] not in interrupted
+        and {HOLD, PARKED}.isdisjoint(service["Spec"].get("Labels") or {})
+    }
+
+
+def global_reruns(workloads: Workloads, node_ids: t.Container[str]) -> list[str]:
+    """A warning for each finished global job that runs again if the hosts of these nodes join with new node IDs."""
+    finished, lines = finished_jobs(workloads), []
+    places = [place for place in workloads.places if place.node.id in node_ids]
+    for service in workloads.services:
+        spec = service["Spec"]
+        if service["ID"] not in finished or not any(mode.startswith("Global") for mode in spec["Mode"]):
+            continue
+        names = sorted(place.node.hostname for place in places if qualifies(place, spec["TaskTemplate"]))
+        if names:
+            lines.append(
+                f"WARNING: Swarm will run the finished job {spec['Name']} again if {' or '.join(names)} joins as a "
+                "new node, because it is global. To prevent that, remove the service before the host joins"
+            )
+    return sorted(lines)

@@ -39,12 +39,20 @@ options:
         elements: str
         required: true
       constraints: {description: Placement constraints that replace those of the service for good., type: list, elements: str}
+      activity:
+        description:
+          - What the service was doing when the stop was planned. With V(running), it is not stopped if it has finished since.
+          - With the other values, its tasks are placed but not waited for. A V(resting) job starts once the other services run.
+        type: str
+        choices: [running, resting, failing, never started]
+        version_added: 1.2.0
       former_nodes:
         description: The nodes of the slots before the restore. They are recorded, so that it can be cancelled.
         type: list
         elements: str
         version_added: 1.1.0
       recovery_point: {description: Replaces O(recovery_point) for this service., type: str, version_added: 1.1.0}
+      choice: {description: Which copies are restored. It is recorded for a rerun., type: dict, version_added: 1.2.0}
       replicas:
         description: The replicas that the service had when O(services[].nodes) was chosen. If they have changed, the new number stays.
         type: int
@@ -82,8 +90,10 @@ SERVICE: dict[str, t.Any] = {
     "id": {"type": "str", "required": True},
     "nodes": {"type": "list", "elements": "str", "required": True},
     "constraints": {"type": "list", "elements": "str"},
+    "activity": {"type": "str", "choices": ["running", "resting", "failing", "never started"]},
     "former_nodes": {"type": "list", "elements": "str"},
     "recovery_point": {"type": "str"},
+    "choice": {"type": "dict"},
     "replicas": {"type": "int"},
 }
 ARGUMENTS: dict[str, t.Any] = {

@@ -9,13 +9,14 @@ import dataclasses
 import posixpath
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring, version1
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.moved_data import MovedData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import (
     Environments,
@@ -45,6 +46,7 @@ class DataPlan:
     lines: list[str] = dataclasses.field(default_factory=list)
     refusals: list[str] = dataclasses.field(default_factory=list)  #: why some dumps are not restored
     refused_services: list[str] = dataclasses.field(default_factory=list)  #: the names of those that mount them
+    outdated: dict[str, list[DataCopy]] = dataclasses.field(default_factory=dict)  #: see MovedData
 
     @classmethod
     def of(
@@ -64,6 +66,10 @@ class DataPlan:
         choice, plan = CopyChoice(point, play.shared.swarm_data_from), cls()
         targets = choice.resolved(succession.targets(point, copies, node_ids), _ATTEMPTED)
         targets = plan._without_refused(play, point, targets, environments)
+        moved = MovedData(
+            point, targets, {host: info.facts.storage for host, info in play.infos.items() if info.facts.storage}
+        )
+        targets, plan.outdated = moved.targets, moved.outdated
         plan.hosts = restoring.host_steps(
             play, point, targets, succession.image_hosts(images), _ATTEMPTED, environments
         )
@@ -74,6 +80,7 @@ class DataPlan:
             *_declaration_lines(point),
             *succession.left_out(point, copies),
             *choice.lines,
+            *moved.lines,
             *restoring.network_lines(point, wanted),
             *(f"WARNING: {image.limitation}" for image in images if image.limitation),
         ]
@@ -115,7 +122,12 @@ class DataPlan:
     def added_to(self, host: str, storage: HostStorage) -> HostStorage:
         """What a host will have once the data is restored."""
         volumes = sorted({*storage.volumes, *self.sources(host, "volume")})
-        return dataclasses.replace(storage, volumes=volumes, paths=[*storage.paths, *self.sources(host, "bind mount")])
+        return dataclasses.replace(
+            storage,
+            volumes=volumes,
+            paths=[*storage.paths, *self.sources(host, "bind mount")],
+            copies=[*storage.copies, *self.outdated.get(host, ())],
+        )
 
     def checked(self, play: Play) -> Plan:
         """The plan's lines and obstacles, from the dry run of roles/swarm/tasks/data/check.yml."""

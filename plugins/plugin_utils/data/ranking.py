@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import collections
+import dataclasses
 import functools
 import typing as t
 
@@ -66,6 +67,9 @@ class Ranking:
         self.best: dict[str, JudgedPoint] = {}
         self.unsettled = set(lineages) - self._holders.keys()
         held = list(self._holders)
+        newest = dataclasses.replace(points[0].point, copies=[self._newest(each).copies[each] for each in held])
+        #: What one backup would have paused together. Two incomplete points may each have a part of it.
+        self._groups = {copy.lineage: group for group in copied_together(newest) for copy in group}
         for positions in linked([self._partners(each) for each in held]):
             group = [held[each] for each in positions]
             while rest := [each for each in group if each not in self.best]:
@@ -74,12 +78,16 @@ class Ranking:
             if any(self.best[each] is not chosen or chosen.penalty(each) for each in group):
                 self.unsettled.update(group)
 
+    def _newest(self, lineage: str) -> JudgedPoint:
+        return self._points[self._holders[lineage][0]]
+
     def _partners(self, lineage: str) -> list[str]:
-        """What its newest copy was made together with. Data that is no longer selected holds nothing back."""
-        own, found = self._points[self._holders[lineage][0]], []
-        for partner in (each.lineage for each in own.groups[lineage] if each.lineage in self._holders):
-            newest = self._points[self._holders[partner][0]]
-            if newest is own or not newest.omits_on_purpose(own.copies[lineage], newest.copies[partner]):
+        """The data that must not be newer than this. Data that is no longer selected holds nothing back."""
+        own, found = self._newest(lineage), []
+        for partner in {each.lineage for each in (*own.groups[lineage], *self._groups[lineage])}:
+            if partner not in self._holders or (newer := self._newest(partner)).point.id < own.point.id:
+                continue
+            if newer is own or not newer.omits_on_purpose(own.copies[lineage], newer.copies[partner]):
                 found.append(partner)
         return found
 

@@ -162,7 +162,9 @@ def _with_currency(targets: t.Sequence[Target]) -> list[Target]:
     counts = collections.Counter((use.service, use.template) for each in targets for use in each.copy.uses)
     return [
         dataclasses.replace(
-            each, is_current=any(use.slots or counts[use.service, use.template] == 1 for use in each.copy.uses)
+            each,
+            is_current=each.is_current
+            and any(use.slots or counts[use.service, use.template] == 1 for use in each.copy.uses),
         )
         for each in targets
     ]

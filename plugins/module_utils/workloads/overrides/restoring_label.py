@@ -9,6 +9,7 @@ import json
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import Activity
 from .record_label import json_record, labels_of, read_label
 from .spec_edits import (
     exclusions,
@@ -20,7 +21,9 @@ from .spec_edits import (
 
 RESTORING = "quorate.swarm.restoring"
 _VERSION = 1
-_NOTES = ("former_nodes", "former_constraints", "replicas")
+#: What a service may have been doing before its stop, for which its tasks are not waited for afterwards.
+NOT_AWAITED = tuple(each.value for each in (Activity.RESTING, Activity.FAILING, Activity.NEVER_STARTED))
+_NOTES = ("choice", "activity", "former_nodes", "former_constraints", "replicas")
 
 
 def _record_of(spec: Json) -> Json | None:

@@ -242,7 +242,8 @@ LISTED = [
 @pytest.mark.parametrize(
     ("wanted", "swarms", "snapshots", "lacking"),
     [
-        ("latest", [], "dc", ["swarm red"]),
+        ("latest", [], "bca", []),
+        ("latest", ["blue", "pink"], "b", ["swarm pink"]),
         ("latest", ["green"], "c", []),
         ("20260103T000000Z", [], "b", []),
         ("2026-01-01 12:00 +00:00", [], "d", []),

@@ -11,8 +11,9 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job, replicas_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run, qualifies
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
     is_system_path,
@@ -30,13 +31,19 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import (
     TASK_COUNT_OVERRIDES,
     original_spec,
+    overrides_of,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import excluded_nodes
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
+    NOT_AWAITED,
+    excluded_nodes,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_restore import NetworkRestore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore_jobs import Treatment, treatment_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import Target, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
 
@@ -54,10 +61,20 @@ class ServiceStep:
     former_nodes: list[str] | None = None  #: of the slots before the restore
     replicas: int | None = None
     recovery_point: str | None = None  #: only if the services of one run have different ones
+    activity: str | None = None  #: only if the service may not be running afterwards
+    choice: dict[str, t.Any] | None = None  #: which copies are restored (kept_choice.py)
+
+    @property
+    def is_awaited(self) -> bool:
+        return self.activity not in NOT_AWAITED
 
 
 class LiveRestore:
     """The restore of some copies of a point into a running swarm. Raises Refused.
+
+    Args:
+        named: What the user has asked to restore.
+        rerun: The names of the jobs that may run again.
 
     Attributes:
         targets: Where each copy goes.
@@ -66,7 +83,17 @@ class LiveRestore:
         lines: Which tasks are affected, and how.
     """
 
-    def __init__(self, swarm: SwarmData, point: Point, copies: t.Sequence[Copy], succession: Succession) -> None:
+    def __init__(
+        self,
+        swarm: SwarmData,
+        point: Point,
+        copies: t.Sequence[Copy],
+        succession: Succession,
+        *,
+        named: t.Iterable[Selector] = (),
+        rerun: t.Container[str] = (),
+    ) -> None:
+        self._named, self._rerun = {each.text for each in named}, rerun
         self._swarm, self._point, self._succession = swarm, point, succession
         self._node_of = {host: swarm.nodes[key] for key, host in swarm.hosts.items() if key in swarm.facts}
         self._places = {place.node.id: place for place in swarm.workloads.places}
@@ -82,7 +109,7 @@ class LiveRestore:
         for copy in sorted(local, key=lambda copy: not self._is_used_on(copy, self._successor(copy))):
             self._add_target(copy, self._node_for(copy))
         self.lines = self.network.lines
-        steps = (self._step(service) for service in swarm.services.values() if not is_job(service.spec))
+        steps = (self._step(service) for service in swarm.services.values())
         self.services = [step for step in steps if step]
 
     # -- where the data goes -------------------------------------------------------------------------------------
@@ -186,6 +213,47 @@ class LiveRestore:
         return service.name in self.network.users or self._gets_data(service, slot, node_id)
 
     def _step(self, service: Service) -> ServiceStep | None:
+        treatment = treatment_of(service, self._rerun, is_bystander=self._is_bystander(service))
+        if treatment.stops:
+            step = self._restart(service) if self._can_start(service, treatment) else None
+            is_affected = step is not None
+        else:
+            step, is_affected = None, any(self._must_stop(service, *home) for home in self._homes[service.name])
+        if is_affected and treatment.is_obstacle:
+            interrupt = "" if is_job(service.spec) else f", or restart it with -e swarm_rerun_jobs={service.name}"
+            raise Refused(
+                ATTEMPTED, f"job {service.name} is running on that data", f"Run again when it has ended{interrupt}"
+            )
+        if is_affected and treatment.line:
+            self.lines.append(treatment.line)
+        return dataclasses.replace(step, activity=treatment.activity) if step else None
+
+    def _can_start(self, service: Service, treatment: Treatment) -> bool:
+        """False for a broken bystander that no node qualifies for. It cannot touch the data."""
+        if treatment.activity not in NOT_AWAITED or overrides_of(service.spec) or service.facts.activity.is_idle:
+            return True
+        return any(qualifies(place, service.spec["TaskTemplate"]) for place in self._places.values())
+
+    def _is_named(self, name: str) -> bool:
+        return not self._named.isdisjoint((name, f"service/{name}"))
+
+    def _is_bystander(self, service: Service) -> bool:
+        """Whether all that a service gets is restored for another one."""
+        targets = [*self._targets_near[service.name]]
+        if service.name in self.network.users:
+            targets += [each for each in self.targets if each.remote]
+        return not self._is_named(service.name) and all(self._has_owner(each.copy) for each in targets)
+
+    def _has_owner(self, copy: Copy) -> bool:
+        """Whether the user has named a service with this data, or a working server writes to it."""
+        for use in (each for each in copy.uses if each.service in self._swarm.services):
+            facts = self._swarm.services[use.service].facts
+            is_working = facts.activity is Activity.RUNNING and not facts.runs_to_completion
+            if self._is_named(use.service) or (is_working and not use.read_only):
+                return True
+        return False
+
+    def _restart(self, service: Service) -> ServiceStep | None:
         if service.is_global:
             nodes = [key for dummy, key in self._homes[service.name] if self._must_stop(service, 0, key)]
             nodes = sorted({*filter(self._usable, nodes), *excluded_nodes(service.spec)})

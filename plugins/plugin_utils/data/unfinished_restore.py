@@ -192,7 +192,13 @@ class UnfinishedRestores:
         line = f"service {service.name} will start on {where} with {data}"
         if lacking:
             line = f"WARNING: service {service.name} will start on {where} WITHOUT {', '.join(lacking)}"
-        step = ServiceStep(service.facts.id, nodes, constraints, recovery_point=restored_point(service.spec))
+        step = ServiceStep(
+            service.facts.id,
+            nodes,
+            constraints,
+            recovery_point=restored_point(service.spec),
+            activity=recorded_notes(service.spec).get("activity"),
+        )
         return service, step, line
 
     def _lacking(self, service: Service, slot: int, node: Node) -> t.Iterator[str]:

@@ -26,6 +26,7 @@ from ...workloads.node_rules import IN_MAINTENANCE
 from ...workloads.overrides.placing_label import confined, recorded_slots, without_placing
 from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec
 from ...workloads.overrides.restoring_label import (
+    NOT_AWAITED,
     recorded_notes,
     restored_point,
     with_restoring,
@@ -36,8 +37,6 @@ from ..workloads.placer import Placer, occupied_slots, resume_nodes, write_final
 
 #: Gets the tasks of all services, each time that they are read.
 Observer = t.Callable[[t.Sequence[Task]], None]
-#: What a service may have been doing before its stop, for which its tasks are not waited for afterwards.
-_NOT_AWAITED = tuple(each.value for each in (Activity.RESTING, Activity.FAILING, Activity.NEVER_STARTED))
 
 
 def stop(host: Host, services: t.Sequence[Json], point: str) -> DataServicesResult:
@@ -79,7 +78,9 @@ def _stopped(now: Json, wanted: Json, point: str, node_ids: t.Sequence[str]) -> 
     if wanted["constraints"] not in (None, constraints_of(own)):
         notes.setdefault("former_constraints", constraints_of(own))
         own = with_constraints(own, wanted["constraints"])
-    if wanted.get("activity") in _NOT_AWAITED:  # the stop erases the task history, which shows that
+    if wanted.get("choice"):
+        notes["choice"] = wanted["choice"]
+    if wanted.get("activity") in NOT_AWAITED:  # the stop erases the task history, which shows that
         notes.setdefault("activity", wanted["activity"])
     if "Replicated" not in own["Mode"]:
         return with_restoring(own, point, wanted["nodes"], dict(sorted(notes.items())))
@@ -122,7 +123,7 @@ def start(
     before = {
         each["id"]: recorded_notes(specs[each["id"]]).get("activity") or each.get("activity") for each in services
     }
-    unawaited = {*unawaited, *(key for key in before if before[key] in _NOT_AWAITED)}
+    unawaited = {*unawaited, *(key for key in before if before[key] in NOT_AWAITED)}
     resting = [key for key in stopped if before[key] == Activity.RESTING.value]
     problems, finishes = {}, {}
     for key in (key for key in stopped if key not in resting):

@@ -92,3 +92,33 @@ def test_the_label_keeps_the_nodes_and_constraints_from_before_the_first_stop(sc
     assert db["Spec"]["Labels"]["quorate.swarm.restoring"] == (
         '{"version":1,"point":"P","nodes":[],"former_constraints":["node.hostname==w1"],"former_nodes":["id-w1"]}'
     )
+
+
+def stop_as(run_module, name, activity):
+    step = {"id": f"id-{name}", "nodes": ["id-w1"], "activity": activity}
+    return run_module(swarm_data_services.main, state="stopped", services=[step], recovery_point="P")
+
+
+@pytest.mark.parametrize("activity", ["resting", "failing", "never started"])
+def test_a_later_run_does_not_wait_for_a_service_that_did_not_run(scheduler, change, run_module, activity):
+    other = scheduler.add(api_service("other"))
+    spec = copy.deepcopy(other["Spec"])
+    stop_as(run_module, "other", activity)
+    scheduler.failing["other"] = "exit 1"
+    assert change("started", other=["w1"])["services"] == ["other"]
+    assert (scheduler.nodes_of(other), other["Spec"]) == (["w1"], spec)
+
+
+def test_a_resting_job_stays_stopped_until_its_database_runs(scheduler, change, run_module):
+    export = scheduler.add(api_service("export"))
+    scheduler.add(api_service("db"))
+    stop_as(run_module, "export", "resting")
+    change("stopped", db=["w1"])
+    scheduler.failing["db"] = "exit 1"
+    assert change("started", export=["w1"], db=["w1"])["failed"] and scheduler.nodes_of(export) == []
+
+
+def test_a_job_that_has_finished_since_the_plan_is_not_stopped(scheduler, run_module, api):
+    scheduler.add(api_service("seed"), "w1")["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": "none"}
+    scheduler.swarm.tasks[0].update(Status={"State": "complete"}, DesiredState="shutdown")
+    assert not stop_as(run_module, "seed", "running")["changed"] and not api.asked("POST")

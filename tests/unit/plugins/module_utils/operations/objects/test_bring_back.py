@@ -8,11 +8,13 @@ from __future__ import annotations
 import base64
 import contextlib
 import copy
+import dataclasses
 import functools
 import json
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import bring_back as operation
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import Lookup, PastTask
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject
@@ -319,3 +321,21 @@ def test_replay_leaves_out_what_is_excluded_and_never_overwrites_a_secret(replay
     result = replay(but=["service/web"])
     assert result["left_out"] == [{"kind": "services", "name": "web", "reason": "excluded"}]
     assert result["objects"][0]["differences"] == ["Data"] and not api.asked("POST")
+
+
+def test_a_finished_job_comes_back_only_by_its_own_name(bring_back, store, scheduler):
+    store.add_service(api_service("seed"))
+    store.objects["id-seed"] = dataclasses.replace(store.objects["id-seed"], stack="shop")
+    store.doing["id-seed"] = Activity.FINISHED
+    assert bring_back(objects=["stack/shop"])["left_out"] == [
+        {"kind": "services", "name": "seed", "reason": "finished"}
+    ]
+    assert not scheduler.swarm.services and bring_back(objects=["service/seed"])["changed"]
+
+
+def test_a_service_that_was_failing_does_not_fail_its_stack(bring_back, store, scheduler):
+    store.add_service(api_service("web"))
+    store.objects["id-web"] = dataclasses.replace(store.objects["id-web"], stack="shop")
+    store.doing["id-web"], scheduler.failing["web"] = Activity.FAILING, "exit 1"
+    result = bring_back(objects=["stack/shop"])
+    assert not result.get("failed") and result["objects"][0]["was_failing"]

@@ -184,3 +184,48 @@ def test_parking_a_held_service_gives_it_its_own_update_config_back(store, own, 
     for spec in (parked.part(3), parked.part(6)):
         assert [config.octets().hex() for config in spec.parts(6)] == stored
     assert list(api_service(parked)["Spec"]["Labels"]) == ["quorate.swarm.parked"]
+
+
+def make_job(store, *, condition=0, delay=0, constraints=(), is_finished=False):
+    """TaskSpec{restart=4{condition=1, delay=2}}, Task{status=9{state=2}, desired_state=10} in moby/swarmkit."""
+    service = store.read().services[store.service_id]
+    spec = Region.of(
+        edits.changed_spec(service, labels={"quorate.swarm.job": "true"}, placement={"Constraints": constraints})
+    )
+    template = spec.part(2).replaced({4: [message((1, condition), (2, message((1, delay))))]})
+    store.write([creation("services", service.replaced({3: [spec.replaced({2: [template]})]}))])
+    for task in store.read().tasks.values() if is_finished else ():
+        store.write([creation("tasks", task.replaced({9: [task.part(9).replaced({2: [576]})], 10: [640]}))])
+
+
+def test_a_job_that_was_running_gets_no_standby_task(store):
+    make_job(store)
+    assert store.plan().entries() == []
+    (line,) = store.plan().lines()
+    assert line.startswith("job web was running, and will not be started again")
+
+
+def test_the_standby_task_of_a_periodic_job_waits_for_the_restart_delay(store):
+    make_job(store, condition=2, delay=86400)
+    store.write(store.plan().entries())
+    assert api_task(store.read().tasks[store.parking().slots[0].standby])["DesiredState"] == "ready"
+
+
+def test_the_task_of_a_finished_job_gets_the_constraints_of_its_service(store):
+    make_job(store, constraints=["node.hostname==m1"], is_finished=True)
+    store.write(store.plan().entries())
+    assert store.parking() is None
+    assert {task.part(3).part(5).part(1).text() for task in store.read().tasks.values()} == {"node.hostname==m1"}
+
+
+@pytest.mark.parametrize(
+    ("seconds", "volumes", "node"), [(3600, ["data1"], "w2"), (3600, [], "m1"), (-3600, ["data1"], "m1")]
+)
+def test_a_pin_follows_data_that_has_moved_since(store, seconds, volumes, node):
+    service = store.read().services[store.service_id]
+    spec = edits.changed_spec(service, labels={}, placement={"Constraints": ["node.hostname==m1"]})
+    store.write([creation("services", edits.with_spec(service, spec))])
+    container = TaskContainer(store.service_id, 1, "other", "id-w2", int(store.state.recorded) + seconds, True)
+    store.write(store.plan(hosts=[HostStorage("w2", "id-w2", volumes, tasks=[container])]).entries())
+    placement = api_service(store.read().services[store.service_id])["Spec"]["TaskTemplate"]["Placement"]
+    assert placement["Constraints"] == [f"node.hostname=={node}"]

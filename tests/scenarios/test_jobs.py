@@ -1,0 +1,125 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Jobs and broken services beside a database, through restores and engine stops."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+from helpers.markers import Site
+
+DATA = "/var/lib/docker/volumes/data/_data"
+ONE_SHOTS = {
+    "seed": "--restart-condition=none",
+    "migrate": "--restart-condition=on-failure",
+    "import": "--mode=replicated-job",
+}
+
+
+def create(manager, name, script, *options, volume="data", where="node.hostname==w1"):
+    common = (
+        "--detach",
+        "--init",
+        "--no-resolve-image",
+        f"--constraint={where}",
+        f"--mount=source={volume},target=/data",
+    )
+    manager.docker("service", "create", f"--name={name}", *common, *options, "busybox:latest", "sh", "-c", script)
+
+
+def lines(host, name):
+    return host.docker(
+        "run", "--rm", "--network=none", "--volume=data:/data", "busybox", "sh", "-c", f"cat /data/{name} || true"
+    ).split()
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(1)
+
+
+def leftovers(manager):
+    names = manager.docker("service", "ls", "--quiet").split()
+    labels = manager.docker("service", "inspect", "--format={{.Spec.Name}} {{.Spec.Labels}}", *names)
+    return [line for line in labels.splitlines() if "quorate.swarm." in line]
+
+
+def test_no_restore_runs_a_finished_job_or_waits_for_a_service_that_did_not_run(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 1) as lab:
+        site, manager, worker = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"], lab.hosts["w1"]
+        worker_id = manager.docker("node", "inspect", "--format={{.ID}}", "w1")
+        create(manager, "db", "trap 'exit 0' TERM; sleep 1d & wait", "--restart-condition=on-failure")
+        create(manager, "export", "echo ran >>/data/exports", "--restart-delay=24h")
+        create(manager, "broken", "exit 1", "--restart-delay=20s")
+        for name, option in ONE_SHOTS.items():
+            where = f"node.id=={worker_id}" if name == "migrate" else "node.hostname==w1"
+            create(manager, name, f"echo {name} >>/data/runs", option, where=where)
+        wait_until(lambda: len(lines(worker, "runs")) == 3 and lines(worker, "exports"))
+        runs = lines(worker, "runs")
+        site.run("backup_data", "swarm_data_select=all")
+
+        worker.run(f"echo damage >{DATA}/runs")
+        restored = site.run("restore_data", "restore_data=service/db", "restore_data_confirmed=true")
+        assert "swarm_rerun_jobs=seed" in restored.stdout
+        wait_until(lambda: len(lines(worker, "exports")) >= 2)
+        assert (lines(worker, "runs"), leftovers(manager)) == (runs, [])
+
+        addresses = manager.address, worker.address
+        lab.rm("m1")
+        lab.rm("w1")
+        manager, worker = lab.add("m1", address=addresses[0]), lab.add("w8", address=addresses[1])
+        site.run("restore", "swarm_recovery_point=latest", "restore_nodes=w1=w8", "restore_confirmed=true")
+        assert worker.docker("ps", "--quiet", "--filter=name=db.1")
+        # Like a change of leader, this makes Swarm compare the ended task with its service.
+        manager.docker("service", "update", "--detach", "--no-resolve-image", "--label-add=seen=yes", "seed")
+        time.sleep(10)
+        assert (lines(worker, "runs"), lines(worker, "exports"), leftovers(manager)) == (runs, ["ran"], [])
+
+
+def test_a_drain_and_an_engine_stop_wait_only_for_what_ran(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 1) as lab:
+        site, manager, worker = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"], lab.hosts["w1"]
+        create(manager, "db", "trap 'exit 0' TERM; sleep 1d & wait", "--restart-condition=on-failure")
+        create(manager, "seed", "echo seed >>/data/runs", "--restart-condition=none")
+        create(manager, "export", "echo ran >>/data/exports", "--restart-delay=24h")
+        create(manager, "broken", "exit 1", "--restart-delay=20s", volume="other", where="node.platform.os==linux")
+        wait_until(lambda: lines(worker, "runs") and lines(worker, "exports"))
+
+        tasks = tmp_path / "restart.yml"
+        tasks.write_text("- ansible.builtin.command: systemctl restart docker.service\n")
+        site.run(
+            "maintain",
+            f"maintain_tasks={tasks}",
+            "maintain_allow_outage=true",
+            "maintain_confirmed=true",
+        )
+
+        assert worker.docker("ps", "--quiet", "--filter=name=db.1")
+        assert (lines(worker, "runs"), leftovers(manager)) == (["seed"], [])
+
+
+@pytest.mark.parametrize("has_stopped", [False, True], ids=["running", "stopped"])
+def test_a_restore_from_before_a_move_keeps_the_moved_data(lab_factory, playbook, tmp_path, has_stopped):
+    with lab_factory(1, 2) as lab:
+        site, manager, target = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"], lab.hosts["w2"]
+        create(manager, "db", "test -e /data/rows || echo monday >/data/rows; sleep 1d")
+        wait_until(lambda: lines(lab.hosts["w1"], "rows"))
+        site.run("backup_data", "swarm_data_select=all")
+        site.run("move_data", "move_data=service/db", "move_data_target=w2", "move_data_confirmed=true")
+        target.run(f"echo tuesday >>{DATA}/rows")
+        address = manager.address
+        lab.rm("m1")
+        if has_stopped:
+            target.docker("rm", "--force", *target.docker("ps", "--all", "--quiet").split())
+        manager = lab.add("m1", address=address)
+
+        restored = site.run("restore", "swarm_recovery_point=latest", "restore_confirmed=true")
+
+        assert "node.hostname==w2 instead of node.hostname==w1" in restored.stdout
+        container = target.docker("ps", "--quiet", "--filter=name=db.1")
+        assert target.docker("exec", container, "cat", "/data/rows").split() == ["monday", "tuesday"]
+        assert leftovers(manager) == []

@@ -77,6 +77,11 @@ options:
             version_added: 1.1.0
       task: {description: ID of the task in whose container the dump runs., type: str, default: ""}
       dump: {description: Shell script that writes the dump to standard output., type: str, default: ""}
+      fallback:
+        description: Whether to store a paused copy of the files if the dump fails, as suits a task that keeps crashing.
+        type: bool
+        default: false
+        version_added: 1.2.0
       targets:
         description: The mount targets that the dump stands for. The script gets them in C(QUORATE_SWARM_TARGETS), one on each line.
         type: list
@@ -194,6 +199,7 @@ GROUP: dict[str, t.Any] = {
     "data": {"type": "list", "elements": "dict", "required": True, "options": DATA},
     "task": {"type": "str", "default": ""},
     "dump": {"type": "str", "default": ""},
+    "fallback": {"type": "bool", "default": False},
     "targets": {"type": "list", "elements": "str", "default": []},
 }
 ARGUMENTS: dict[str, t.Any] = {

@@ -233,8 +233,7 @@ def with_full_ids(point: Point, listed: t.Sequence[str]) -> Point:
         found = [each for each in by_start[given[:_SHORTEST_ID]] if each.startswith(given)]
         if len(found) == 1:
             full[given] = found[0]
-    missing = [point.describe(copy) for copy in point.copies if copy.snapshot not in full]
-    missing += [f"the image of {', '.join(image.services)}" for image in point.images if image.snapshot not in full]
+    missing = point.names_of(point.snapshots - full.keys())
     return dataclasses.replace(
         point,
         copies=[

@@ -28,6 +28,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFa
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog, Inventory, at_once
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage import Damage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import read_judgement, read_review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint, newest_first
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.pruning import SoundPoints, apply_retention
@@ -56,10 +60,14 @@ class Source:
         return self.catalog.inventory(self.cluster_id)
 
     @functools.cached_property
+    def judgement(self) -> Judgement:
+        return read_judgement(self.catalog, self.inventory.points)
+
+    @functools.cached_property
     def sound(self) -> SoundPoints:
         """Points whose time has not come would displace the real ones in a copy."""
         due = (each for each in self.inventory.points if has_come(each.created))
-        return SoundPoints(self.catalog, self.inventory, due)
+        return SoundPoints(self.catalog, self.inventory, due, self.judgement)
 
     def directory(self) -> tempfile.TemporaryDirectory[str]:
         return tempfile.TemporaryDirectory(dir=self._temporary())
@@ -106,14 +114,17 @@ class _Update:
     def __init__(self, source: Source, target: Catalog, outcome: CopyOutcome, *, takes_all: bool) -> None:
         self._source, self._target, self._outcome, self._takes_all = source, target, outcome, takes_all
         dummy, self._inventory = at_once(lambda: source.sound, lambda: target.inventory(source.cluster_id))
+        self._damage = Damage()
 
     def run(self) -> None:
         missing = self._missing()
         # The newest point must not wait for a long history, nor fail with it.
         for batch in (missing[:1], missing[1:]):
-            if batch:
+            if batch and not self._damage.spreads:
                 self._copy(batch)
         self._note_gaps()
+        if self._damage:
+            self._outcome.problems.append(self._damage.describe(self._target.repository))
         if self._source.sheet:
             line = place_sheet(self._target.repository, self._source.cluster_id, self._source.sheet)
             self._outcome.lines.append(line)
@@ -128,8 +139,9 @@ class _Update:
             return newest_first(missing)
         newest = newest_first(self._source.sound.contents)[0]
         series = (each for each in self._inventory.points if self._takes_all or each.series == series_of(rules))
-        kept = SoundPoints(self._target, self._inventory, (each for each in series if each.id <= newest.id))
-        verdict = retention.judge({**kept.contents, **missing}, self._source.catalog.read(newest), rules)
+        judgement = Judgement(self._source.judgement.review)  # the damage of the source is not that of the copy
+        kept = SoundPoints(self._target, self._inventory, (each for each in series if each.id <= newest.id), judgement)
+        verdict = retention.judge({**kept.contents, **missing}, self._source.catalog.read(newest), rules, judgement)
         return newest_first(missing.keys() - set(verdict.superseded))
 
     def _copy(self, batch: t.Sequence[ListedPoint]) -> None:
@@ -143,9 +155,12 @@ class _Update:
                     transferred.append(listed)
         if not transferred:
             return
-        dummy, self._inventory = at_once(self._check_structure, self._new_inventory)
-        written = {}
-        for listed in transferred:
+        self._damage, self._inventory = at_once(self._check_structure, self._new_inventory)
+        if self._damage.spreads:
+            self._outcome.problems.append("No point was added to this copy.")
+            return
+        written, damaged = {}, self._damage.by_point(self._source.cluster_id)
+        for listed in (each for each in transferred if each.id not in damaged):
             with _noted(self._outcome, f"Recovery point {listed.id}: "):
                 written[listed.id] = self._write(listed)
         own = [each for each in self._target.listed() if each.cluster_id == self._source.cluster_id]
@@ -158,14 +173,12 @@ class _Update:
     def _new_inventory(self) -> Inventory:
         return self._target.inventory(self._source.cluster_id)
 
-    def _check_structure(self) -> None:
+    def _check_structure(self) -> Damage:
         """restic copy has verified what it has read, but trusts the index for what the copy had already."""
         try:
-            self._target.repository.restic(VOLUMES).run(["check", "--quiet", "--no-lock", "--with-cache"])
+            return DamageCheck(self._target.repository).check()
         except ResticFailed as error:
-            error.remedy = (
-                "No point was added to this copy. Repair it with restic, or start a new copy in another place"
-            )
+            error.remedy = "No point was added to this copy. Check its storage, or start a new copy in another place"
             raise
 
     def _write(self, listed: ListedPoint) -> Point:
@@ -226,6 +239,8 @@ class _Update:
             if listed.id not in present and listed not in source.sound.contents:
                 cause = " ".join(source.sound.problems[:1]) or "Its time has not come."
                 remedy = "Remove it with quorate.swarm.remove_points."
+                if listed.id in source.judgement.damaged:
+                    remedy = "Repair swarm_data_repository."
                 self._outcome.problems.append(f"The newest recovery point {listed.id} was not copied. {cause} {remedy}")
         for listed in self._inventory.points:
             if len(self._inventory.snapshots.data.get(listed.id, ())) < listed.data_snapshots:
@@ -235,10 +250,10 @@ class _Update:
                 )
 
     def _apply_retention(self) -> None:
-        newest = self._inventory.points[0]
+        newest, judgement = self._inventory.points[0], Judgement(read_review(self._target, self._inventory.points))
         try:
             pruned = apply_retention(
-                self._target, self._inventory, self._target.read(newest), newest, takes_all=self._takes_all
+                self._target, self._inventory, self._target.read(newest), newest, judgement, takes_all=self._takes_all
             )
         except RepositoryInUse as error:
             self._outcome.lines.append(f"WARNING: retention is left to the next backup. {error}")

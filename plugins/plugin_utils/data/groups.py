@@ -13,6 +13,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import dumped_targets
@@ -33,6 +34,7 @@ class Group:
     task: str = ""
     dump: str = ""
     targets: list[str] = dataclasses.field(default_factory=list)  #: the mount targets that the dump stands for
+    fallback: bool = False  #: whether the files are copied if the dump fails
 
 
 class NodeGroups:
@@ -140,7 +142,8 @@ class NodeGroups:
                 f"The files of {name} are copied instead of a dump, which would tie network storage to other data"
             )
             return None
-        return Group("dump", data, replica.task, settings.dump, targets)
+        is_failing = self._swarm.services[name].facts.activity is Activity.FAILING  # its task may live for a second
+        return Group("dump", data, replica.task, settings.dump, targets, fallback=is_failing)
 
     def _why_not_covered(self, name: str, item: DataItem) -> str:
         """Why an item may have files that the dump of a service lacks; empty if it has none."""

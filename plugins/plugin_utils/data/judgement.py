@@ -72,4 +72,6 @@ def copied_together(point: Point) -> list[list[Copy]]:
 def _ties(copy: Copy) -> set[str]:
     if copy.method != "pause":
         return {copy.snapshot} if copy.method == "dump" else set()
-    return {f"{copy.node_id}/{use.service}/{slot}" for use in copy.uses if not use.read_only for slot in use.slots}
+    writers = (use for use in copy.uses if not use.read_only)
+    tasks = {f"{copy.node_id}/{use.service}/{slot}" for use in writers for slot in use.slots or ["stopped"]}
+    return {*tasks, f"{copy.node_id}/{copy.group}"} if copy.group else tasks

@@ -10,7 +10,8 @@ import contextlib
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog, at_once
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.hindsight import review_of, with_verifications
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, Review
@@ -23,11 +24,25 @@ def read_judgement(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Judgeme
     """`listed` has all points of one swarm, newest first. What cannot be read is left out, and so stops no restore."""
     if not listed:
         return Judgement()
-    review = review_of(_readable(catalog, listed))
-    with contextlib.suppress(SwarmError):
-        verified = VerificationStore(catalog.repository).read(listed[0].cluster_id).volumes
-        review = with_verifications(review, _with_lineages(catalog, listed, _relevant(review, verified)))
-    return Judgement(review)
+    review, damage = at_once(lambda: read_review(catalog, listed), DamageCheck(catalog.repository).recorded)
+    return Judgement(review, damage.by_point(listed[0].cluster_id))
+
+
+def read_review(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Review:
+    """The part of the judgement that holds in every repository with these points."""
+    if not listed:
+        return Review()
+    review, verified = at_once(
+        lambda: review_of(_readable(catalog, listed)), lambda: _verified(catalog, listed[0].cluster_id)
+    )
+    return with_verifications(review, _with_lineages(catalog, listed, _relevant(review, verified)))
+
+
+def _verified(catalog: Catalog, cluster_id: str) -> list[Verified]:
+    try:
+        return VerificationStore(catalog.repository).read(cluster_id).volumes
+    except SwarmError:
+        return []
 
 
 def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint]) -> t.Iterator[Point]:

@@ -65,6 +65,7 @@ class Copy(StoredData):
     is_retired: bool = False  #: whether it was taken over although the swarm no longer has or needs that data
     excludes: list[str] = dataclasses.field(default_factory=list)  #: the patterns of the paths that it lacks
     is_network: bool = False  #: whether it is of network storage, which `node_id` has read for all nodes
+    group: int = 0  #: the same for the copies that a node made in one step; 0 before release 1.2.0
     suspect: str = ""  #: why its backup did not take it for good. judgement.py adds what became known later
     flaw: Flaw | None = None  #: the kind of that reason
     is_drained: bool = False  #: whether it is good although it was emptied: it is a spool, or had next to nothing
@@ -146,6 +147,8 @@ class Ledger:
     data: list[KnownData] = dataclasses.field(default_factory=list)
     images: list[str] = dataclasses.field(default_factory=list)  #: the existing services whose image was selected
     given_up: list[str] = dataclasses.field(default_factory=list)  #: `SERVICE:SOURCE` of mounts that may lack data
+    #: IDs of the nodes that had no data to back up when a backup last saw them.
+    bare_nodes: list[str] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -172,6 +175,11 @@ class Standing:
     failed: list[str] = dataclasses.field(default_factory=list)  #: the points whose copy failed verification
     cleared: str = ""  #: the newest point whose copy passed verification after a failure, or was accepted by the user
     doubts: dict[str, Doubt] = dataclasses.field(default_factory=dict)  #: on its copies in points without a review
+
+    @property
+    def failing_since(self) -> str:
+        """The first point whose copy failed verification, unless a later one is known to be good."""
+        return next((each for each in self.failed if each >= self.cleared), "")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -285,6 +293,13 @@ class Point:
     def hostname(self, node_id: str) -> str:
         return next((node.hostname for node in self.nodes if node.id == node_id), node_id)
 
+    def names_of(self, snapshots: t.Container[str]) -> list[str]:
+        """The copies and images that are in these snapshots, in words."""
+        copies = [self.describe(copy) for copy in self.copies if copy.snapshot in snapshots]
+        return copies + [
+            f"the image of {', '.join(each.services)}" for each in self.images if each.snapshot in snapshots
+        ]
+
     def describe(self, copy: Copy) -> str:
         return f"{copy.data} of {self.hostname(copy.node_id)}"
 
@@ -325,6 +340,12 @@ def tags_of(cluster_id: str, identifier: str) -> list[str]:
 def tag_value(snapshot: t.Mapping[str, t.Any], name: str) -> str:
     """The value of a tag NAME=VALUE in an entry of restic snapshots; empty without one."""
     return next((tag.partition("=")[2] for tag in snapshot.get("tags") or () if tag.startswith(f"{name}=")), "")
+
+
+def serial_of(snapshot: t.Mapping[str, t.Any]) -> int:
+    """The number of a record's snapshot. Records are numbered, because the clocks of controllers may differ."""
+    text = tag_value(snapshot, "serial")
+    return int(text) if text.isdecimal() else 0
 
 
 def excluding(patterns: t.Sequence[str]) -> str:

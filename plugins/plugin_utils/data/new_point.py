@@ -26,12 +26,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     PointArchive,
     PointNode,
     PointService,
+    Review,
     SavedImage,
     point_id,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.suspects import Suspects
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup_data import BackupDataOptions
@@ -59,10 +61,16 @@ class NewPoint:
     @functools.cached_property
     def comparison(self) -> Comparison:
         """With the swarm's ledger, once the repository is open."""
-        opened = self._play.outcome("opened", OpenedRepository, self.manager).value
-        ledger = opened.ledgers[self.cluster_id] if opened else Ledger()
-        give_up = Selector.parse(self._play.options_for(BackupDataOptions).give_up, "backup_data_give_up")
-        return Comparison(self.selection, ledger, give_up, self.id)
+        ledger = self._opened.ledgers[self.cluster_id] if self._opened else Ledger()
+        return Comparison(self.selection, ledger, self._give_up, self.id)
+
+    @functools.cached_property
+    def _opened(self) -> OpenedRepository | None:
+        return self._play.outcome("opened", OpenedRepository, self.manager).value
+
+    @property
+    def _give_up(self) -> list[Selector]:
+        return Selector.parse(self._play.options_for(BackupDataOptions).give_up, "backup_data_give_up")
 
     @property
     def is_empty(self) -> bool:
@@ -89,7 +97,7 @@ class NewPoint:
         copies, images = list(self._copies()), list(self._saved_images())
         used = {use.service for copy in copies for use in copy.uses}.union(*(image.services for image in images))
         nodes = (node for node in self._swarm.nodes.values() if node.id in self._swarm.hosts or node.state == "ready")
-        return Point(
+        point = Point(
             id=self.id,
             created=self._created,
             cluster_id=self.cluster_id,
@@ -118,6 +126,8 @@ class NewPoint:
                 self.shared.swarm_accepted_findings,
             ),
         )
+        review = self._opened.reviews.get(self.cluster_id, Review()) if self._opened else Review()
+        return Suspects(self.selection, self.comparison, review).marked(point, self._give_up)
 
     def _archive(self) -> tuple[PointArchive | None, list[str]]:
         made = self._play.outcome("archived", BackupResult, self.manager)
@@ -131,6 +141,12 @@ class NewPoint:
 
     def _copies(self) -> t.Iterator[Copy]:
         stored = {(key, each.kind, each.source): each for key, result in self.results.items() for each in result.stored}
+        groups = {
+            (node_id, data): number
+            for node_id, own in self.selection.groups.items()
+            for number, group in enumerate(own, 1)
+            for data in group.data
+        }
         for item in self.selection.wanted:
             if found := stored.get((item.node.id, item.data.kind, item.data.source)):
                 lineage = self.comparison.lineages[item.key]
@@ -143,6 +159,7 @@ class NewPoint:
                     is_proven=True,
                     is_network=item.is_network,
                     excludes=self.selection.excludes[item.key],
+                    group=groups[item.key],
                 )
 
     def _bind_sources(self) -> t.Iterator[BindSource]:

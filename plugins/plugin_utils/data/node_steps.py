@@ -39,6 +39,7 @@ class GroupStep:
     task: str
     dump: str
     targets: list[str]
+    fallback: bool
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,7 +65,7 @@ def node_steps(point: NewPoint) -> dict[str, NodeStep]:
 def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
     for group in point.selection.groups.get(node_id, ()):
         data = [_data_step(point, node_id, each) for each in group.data]
-        yield GroupStep(group.method, data, group.task, group.dump, group.targets)
+        yield GroupStep(group.method, data, group.task, group.dump, group.targets, group.fallback)
 
 
 def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
@@ -102,4 +103,6 @@ def copy_line(point: Point, copy: Copy) -> str:
             line += ". Only the writers on that node were paused"
     if point.is_stale(copy):
         line += "; STALE: it is not the current data of any task"
+    elif copy.suspect:
+        line += f"; SUSPECT: {copy.suspect}"
     return line

@@ -19,8 +19,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.repository impo
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import POINT_TAG, Catalog, listed_points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DataSnapshots
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import read_review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Flaw, Point, Review, tag_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import other_contents
@@ -51,6 +54,7 @@ class PointOverview:
     content: list[str] = dataclasses.field(default_factory=list)  #: empty if no manifest was read for it
     problem: str = ""
     verification: LastVerification | None = None
+    suspect: list[str] = dataclasses.field(default_factory=list)  #: its suspect copies, each with the reason
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,6 +62,7 @@ class RepositoryOverview:
     name: str
     points: list[PointOverview]  #: newest first
     problems: list[str]  #: what could not be read
+    damage: str = ""  #: its known damage, with the commands that repair it
 
 
 @dataclasses.dataclass(frozen=True)
@@ -83,12 +88,15 @@ def read_overview(repository: Repository, *, inspect: int, cluster_id: str = "")
     # The data is listed second: a running backup stores it before its point.
     snapshots = _data_snapshots(repository, swarms, problems)
     verified = _verifications(repository, swarms, problems)
-    manifests = _manifests(catalog, listed, inspect)
-    contents = {_kind(each): _content(read) for each, read in manifests.items() if isinstance(read, Point)}
+    manifests, damage = _manifests(catalog, listed, inspect), DamageCheck(repository).recorded()
+    judgements = {one: Judgement(_review(catalog, listed, one, inspect), damage.by_point(one)) for one in swarms}
+    samples = {_kind(each): read for each, read in manifests.items() if isinstance(read, Point)}
+    contents = {kind: _content(sample) for kind, sample in samples.items()}
     points = []
     for each in listed:
-        manifest = manifests.get(each)
-        state, problem = _judge(each, manifest, snapshots.get(each.cluster_id))
+        manifest, judgement = manifests.get(each), judgements[each.cluster_id]
+        sample = manifest if isinstance(manifest, Point) else samples.get(_kind(each))
+        state, problem = _judge(each, manifest, snapshots.get(each.cluster_id), judgement.damaged.get(each.id, ()))
         points.append(
             PointOverview(
                 id=each.id,
@@ -99,9 +107,24 @@ def read_overview(repository: Repository, *, inspect: int, cluster_id: str = "")
                 content=contents.get(_kind(each), []),
                 problem=problem,
                 verification=verified.get((each.cluster_id, each.id)),
+                suspect=list(_suspects(each, sample, judgement)) if sample else [],
             )
         )
-    return RepositoryOverview(repository.label, points, problems)
+    return RepositoryOverview(repository.label, points, problems, damage.describe(repository))
+
+
+def _review(catalog: Catalog, listed: t.Iterable[ListedPoint], cluster_id: str, most: int) -> Review:
+    return read_review(catalog, [each for each in listed if each.cluster_id == cluster_id][:most])
+
+
+def _suspects(listed: ListedPoint, sample: Point, judgement: Judgement) -> t.Iterator[str]:
+    """`sample` is its manifest, or that of a point with the same contents, whose reasons may be others."""
+    doubts = judgement.doubts(dataclasses.replace(sample, id=listed.id))
+    for copy in sample.copies:
+        doubt = doubts.get(copy.lineage)
+        if doubt and doubt.flaw not in (Flaw.COMPANION, Flaw.DAMAGED):
+            is_known = sample.id == listed.id or not copy.flaw
+            yield sample.describe(copy) + (f": {doubt.reason}" if is_known else "")
 
 
 def _data_snapshots(repository: Repository, swarms: t.Iterable[str], problems: list[str]) -> dict[str, DataSnapshots]:
@@ -162,13 +185,18 @@ def _content(point: Point) -> list[str]:
     return [*sorted(copies), *other_contents(point).values()]
 
 
-def _judge(listed: ListedPoint, manifest: Point | SwarmError | None, data: DataSnapshots | None) -> tuple[State, str]:
+def _judge(
+    listed: ListedPoint, manifest: Point | SwarmError | None, data: DataSnapshots | None, damaged: t.Collection[str]
+) -> tuple[State, str]:
     """The state of a point, and why it is not complete."""
     if isinstance(manifest, SwarmError):
         return "damaged", str(manifest)
     missing = _missing(listed, manifest, data) if data else ""
     if missing:
         return "damaged", f"The repository lacks {missing}."
+    if damaged:
+        names = abridged(manifest.names_of(damaged)) if manifest else f"{len(damaged)} of its snapshots"
+        return "damaged", f"The repository has lost content of {names or 'a snapshot that no restore needs'}."
     if not listed.is_complete:
         return "incomplete", " ".join(manifest.failures) if manifest else ""
     is_checked = data and (manifest or listed.contents)  # version 1 has no count of snapshots in its tags
@@ -178,10 +206,6 @@ def _judge(listed: ListedPoint, manifest: Point | SwarmError | None, data: DataS
 def _missing(listed: ListedPoint, manifest: Point | None, data: DataSnapshots) -> str:
     present = set(data.data.get(listed.id, ()))
     if manifest:
-        names = [manifest.describe(copy) for copy in manifest.copies if copy.snapshot not in present]
-        names += [
-            f"the image of {', '.join(each.services)}" for each in manifest.images if each.snapshot not in present
-        ]
-        return abridged(names)
+        return abridged(manifest.names_of(manifest.snapshots - present))
     lacking = listed.data_snapshots - len({data.identities[each] for each in present})  # one may have been copied twice
     return f"{lacking} of its {listed.data_snapshots} data snapshots" if lacking > 0 else ""

@@ -5,15 +5,28 @@
 
 from __future__ import annotations
 
+import collections
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points, retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog, Inventory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import read_judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import Pruned, RemovedPoints
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import Contents, Series, contents_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import Contents, Reason, Series, contents_of
+
+_KEPT = {
+    Reason.LAST: "Kept {points} for the last copy of {data}. quorate.swarm.remove_points removes it",
+    Reason.GOOD: "Kept {points} for good copies of {data}, because newer ones are suspect",
+    Reason.FULL: "Kept {points} for the last copy of {data} before it was emptied",
+    Reason.LACKING: "Kept for data that newer points lack: {points} ({data})",
+    Reason.COMPLETE: "Kept {points}, because newer points are incomplete",
+}
 
 
 class SoundPoints:
@@ -32,16 +45,17 @@ class SoundPoints:
         catalog: Catalog,
         inventory: Inventory,
         listed: t.Iterable[ListedPoint],
+        judgement: Judgement,
         written: t.Mapping[ListedPoint, Contents] | None = None,
     ) -> None:
         """`written` has the point that this run has just stored."""
         self.contents: dict[ListedPoint, Contents] = dict(written or {})
         self.problems: list[str] = []
-        proven = {(each.contents, each.is_complete): contents for each, contents in self.contents.items()}
+        proven = {_kind(each, judgement): contents for each, contents in self.contents.items()}
         for each in points.newest_first(listed):
             present = inventory.snapshots.data.get(each.id, ())
-            kind = (each.contents, each.is_complete)
-            if len(present) < each.data_snapshots:
+            kind = _kind(each, judgement)
+            if len(present) < each.data_snapshots or each.id in judgement.damaged:
                 self.problems.append(f"The repository lacks data of recovery point {each.id}.")
                 continue
             if each.contents and kind in proven:
@@ -53,13 +67,17 @@ class SoundPoints:
                 self.problems.append(f"Recovery point {each.id} cannot be read: {error}")
                 continue
             if each.contents or point.snapshots.issubset(present):
-                self.contents[each] = proven[kind] = contents_of(point)
+                self.contents[each] = proven[kind] = contents_of(point, judgement)
             else:
                 self.problems.append(f"The repository lacks data of recovery point {each.id}.")
 
 
+def _kind(point: ListedPoint, judgement: Judgement) -> t.Hashable:
+    return point.contents, point.is_complete, judgement.hindsight(point.id)
+
+
 def apply_retention(
-    catalog: Catalog, inventory: Inventory, point: Point, new: ListedPoint, *, takes_all: bool
+    catalog: Catalog, inventory: Inventory, point: Point, new: ListedPoint, judgement: Judgement, *, takes_all: bool
 ) -> Pruned:
     """Remove what a new point supersedes, and the data of killed runs. `inventory` is from before the new point.
 
@@ -70,8 +88,8 @@ def apply_retention(
         return pruned
     inventory.require_whole()
     series = Series.of(inventory.points, new, rules, takes_all=takes_all)
-    sound = SoundPoints(catalog, inventory, series.own, {new: contents_of(point)})
-    verdict = retention.judge(sound.contents, point, rules)
+    sound = SoundPoints(catalog, inventory, series.own, judgement, {new: contents_of(point, judgement)})
+    verdict = retention.judge(sound.contents, point, rules, judgement)
     unlisted = inventory.snapshots.data.keys() - {each.id for each in inventory.points}
     orphans = sorted(each for each in unlisted if retention.is_overdue(each, new))
     abandoned = [each for each in orphans if inventory.snapshots.has_no_point(each)]
@@ -91,11 +109,13 @@ def apply_retention(
 
 def _kept_lines(point: Point, verdict: retention.Verdict, series: Series) -> t.Iterator[str]:
     names = {each.lineage: f"{each.data} of {each.hostname}" for each in (point.ledger.data if point.ledger else ())}
-    for identifier, lineages in sorted(verdict.last_copies.items()):
-        data = ", ".join(names[each] for each in lineages)
-        yield f"Kept {identifier} for the last copy of {data}. quorate.swarm.remove_points removes it"
-    if verdict.not_covered:
-        yield f"Kept for data that newer points lack: {points.listing(verdict.not_covered)}"
+    alike = collections.defaultdict(list)
+    for listed, reasons in verdict.spared.items():
+        for reason, items in reasons.items():
+            if reason is not Reason.COMPLETE or len(reasons) == 1:
+                alike[reason, abridged(sorted({retention.describe(each, names) for each in items}))].append(listed)
+    for (reason, data), own in alike.items():
+        yield _KEPT[reason].format(points=points.listing(own), data=data)
     if series.other:
         yield (
             f"Kept the points that were stored under other retention rules: {points.listing(series.other)}. "
@@ -129,25 +149,36 @@ def remove_points(
     last_copies = list(_last_copies(catalog, inventory, removed))
     if not check_mode:
         catalog.forget(inventory, wanted, wait=True)
+        DamageCheck(catalog.repository).recheck()
     return RemovedPoints(removed, last_copies, listed, changed=bool(removed))
 
 
 def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) -> t.Iterator[str]:
-    remaining = SoundPoints(catalog, inventory, (each for each in inventory.points if each.id not in ids))
+    judgement = read_judgement(catalog, inventory.points)
+    remaining = SoundPoints(catalog, inventory, (each for each in inventory.points if each.id not in ids), judgement)
     others = set(remaining.contents.values())
-    seen = {each.contents for each in remaining.contents}
+    seen = {_kind(each, judgement) for each in remaining.contents}
     for each in (one for one in inventory.points if one.id in ids):
-        if each.contents and each.contents in seen:
+        if each.contents and _kind(each, judgement) in seen:
             continue
         try:
             point = catalog.read(each)
         except SwarmError as error:
             yield f"{each.id} may have last copies. {error}"
             continue
-        lost = [point.describe(copy) for copy in point.copies if not any(retention.covers(one, copy) for one in others)]
+        own, lost, last_good = contents_of(point, judgement), [], []
+        for copy in point.copies:
+            covering = [one for one in others if retention.covers(one, copy)]
+            is_matched = any(retention.is_full_and_good(one, copy.lineage) for one in covering)
+            if not covering:
+                lost.append(point.describe(copy))
+            elif retention.is_full_and_good(own, copy.lineage) and not is_matched:
+                last_good.append(point.describe(copy))
         named = set().union(*others)
         lost += [what for item, what in retention.other_contents(point).items() if item not in named]
         if lost:
             yield f"{each.id} has the last copy of {', '.join(lost)}"
-        others.add(contents_of(point))
-        seen.add(each.contents)
+        if last_good:
+            yield f"{each.id} has the last good copy of {', '.join(last_good)}"
+        others.add(own)
+        seen.add(_kind(each, judgement))

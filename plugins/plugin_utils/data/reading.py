@@ -12,6 +12,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed, ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import tag_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ReadPart
@@ -34,7 +35,13 @@ def read_next_part(repository: Repository, parts: int, directory: Path, *, check
     part = serial % parts + 1
     if check_mode:
         return ReadPart(repository.label, part, parts)
-    problems = [_problem(repository, each, part, parts) for each in (POINTS, VOLUMES)]
+    errors = {each: error for each in (POINTS, VOLUMES) if (error := _read(repository, each, part, parts))}
+    problems = [f"restic check of {which} failed: {error.cause.rstrip('.')}." for which, error in errors.items()]
+    with contextlib.suppress(SwarmError):  # the record only adds to the result of the reading
+        if VOLUMES in errors:
+            problems.append(DamageCheck(repository).check(errors[VOLUMES].messages).describe(repository))
+        else:
+            DamageCheck(repository).recheck()
     try:
         _record(restic, records, parts, serial - 1 if any(problems) else serial, directory)
     except SwarmError as error:
@@ -49,12 +56,12 @@ def next_serial(records: t.Iterable[t.Mapping[str, t.Any]], parts: int) -> int:
     return max(serials) + 1 if serials else parts + secrets.randbelow(parts)
 
 
-def _problem(repository: Repository, which: str, part: int, parts: int) -> str:
+def _read(repository: Repository, which: str, part: int, parts: int) -> ResticFailed | None:
     try:
         repository.restic(which).run(["check", "--quiet", "--no-lock", f"--read-data-subset={part}/{parts}"])
     except ResticFailed as error:
-        return f"restic check of {which} failed: {error.cause.rstrip('.')}."
-    return ""
+        return error
+    return None
 
 
 def _record(

@@ -24,10 +24,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 
 #: A copy has shrunk drastically if the earlier one had at least these bytes, and at most this share of them is left.
 _DRASTIC = ((100, 0.0), (10_000, 0.01), (1_000_000, 0.2))
-#: The share of its former size at which shrunken data is good again. A newly initialised application has less.
-_RECOVERED = 0.9
+#: The share of its former size at which data is good again after a flaw. A newly initialised application has less.
+_RECOVERED = {Flaw.SHRUNK: 0.9, Flaw.STAND_IN: 0.5}
 #: Data is a spool while it has been emptied this often, with at most these days between two times.
 _SPOOL_DROPS, _SPOOL_DAYS = 3, 35
+#: The share of its full size that a spool reaches between two times. A lock file that comes and goes does not.
+_FILLED = 0.01
 #: Days after which the warning of a shrunken copy is repeated.
 _REMINDER_DAYS = 7
 
@@ -94,9 +96,12 @@ def _dump_format(point: Point, copy: Copy) -> str:
 def _drops(standing: Standing, now: Measure) -> list[str]:
     """They are forgotten once the data has stayed full for long."""
     drops, previous = standing.drops, standing.last or standing.good
-    if drops and standing.good and days_between(drops[-1], standing.good.point) > _SPOOL_DAYS:
+    if not (standing.good and previous):
+        return drops
+    if drops and days_between(drops[-1], standing.good.point) > _SPOOL_DAYS:
         drops = []
-    return [*drops, now.point][-_SPOOL_DROPS:] if previous and _has_shrunk(previous, now) else drops
+    was_filled = previous.size >= standing.good.size * _FILLED
+    return [*drops, now.point][-_SPOOL_DROPS:] if was_filled and _has_shrunk(previous, now) else drops
 
 
 def _shrinkage(standing: Standing, now: Measure) -> Doubt | None:
@@ -104,7 +109,7 @@ def _shrinkage(standing: Standing, now: Measure) -> Doubt | None:
     if good is None:
         return None
     before, after = _sizes(good, now)
-    is_still_small = standing.flaw is Flaw.SHRUNK and after < before * _RECOVERED
+    is_still_small = standing.flaw and after < before * _RECOVERED[standing.flaw]
     if not (is_still_small or _has_shrunk(good, now)):
         return None
     state = f"has {size_text(after)}" if after else "is empty"

@@ -27,6 +27,7 @@ def point_lines(place: str, points: t.Sequence[PointOverview]) -> list[str]:
             lines.append(f"  {point.id}  {_columns(point)}  {_verification(point.verification)}")
             if point.problem:
                 lines.append(f"    {point.problem}")
+            lines += [f"    SUSPECT: {each}" for each in point.suspect]
             if point.content != above:
                 lines.append(f"    Content: {abridged(point.content, _MOST_CONTENT) or 'unknown'}")
             above = point.content

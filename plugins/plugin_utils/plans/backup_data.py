@@ -41,6 +41,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.suspects import suspect_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import point_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import HostSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
@@ -94,6 +95,7 @@ class PointStats:
     images: int = 0
     size: int = 0  #: bytes of content
     paused: float = 0.0  #: seconds of the longest pause
+    suspect: int = 0  #: how many of the volumes
 
 
 @dataclasses.dataclass(frozen=True)
@@ -294,12 +296,15 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *opened.notes,
         *new.selection.notes,
         *new.comparison.notes,
+        *suspect_warnings(point),
         *(note for result in results for note in result.notes),
     ]
     summary.lines += [f"WARNING: {note}" for note in notes]
     if stored.removed:
         summary.lines.append(f"Removed older recovery points: {', '.join(stored.removed)}")
     summary.lines += stored.retention_lines
+    if stored.damage:
+        summary.failures.append(f"{subject}: {stored.damage}")
     if stored.is_retention_postponed:
         summary.lines.append(f"WARNING: retention is left to the next backup. {stored.retention_problem}")
     elif stored.retention_problem:
@@ -311,7 +316,10 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     verdict = "would be INCOMPLETE" if play.check else f"{point.id} is INCOMPLETE"
     summary.failures += [f"{subject}: the recovery point {verdict}. {failure}" for failure in point.failures]
     identifier = "" if play.check else point.id
-    return PointStats(new.cluster_id, identifier, point.is_complete, len(point.copies), len(point.images), size, paused)
+    suspect = sum(bool(copy.suspect) for copy in point.copies)
+    return PointStats(
+        new.cluster_id, identifier, point.is_complete, len(point.copies), len(point.images), size, paused, suspect
+    )
 
 
 def _headline(point: Point, size: int, results: t.Collection[DataBackupResult]) -> str:

@@ -75,6 +75,8 @@ class BackupList(Plan):
         self.unread += [UnreadPlace(repository.name, problem) for problem in repository.problems]
         if repository.points or not repository.problems:
             self.lines += point_lines(repository.name, repository.points)
+        if repository.damage:
+            self.lines.append(f"WARNING: {repository.damage}")
 
 
 @PLANNER.phase(scope=Scope.HOST, settings=["copy"])

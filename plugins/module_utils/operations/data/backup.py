@@ -26,7 +26,7 @@ from ...data.scripts import ENDING_TIME
 from ...data.streams import store_chunks
 from ...data.workspace import Workspace, remove_leftovers
 from ...encoding import Json
-from ...errors import CopyFailed, DaemonFailed, Refused, SwarmError, TimedOut
+from ...errors import CopyFailed, DaemonFailed, EngineError, Refused, SwarmError, TimedOut
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room
 from ...module import Host
@@ -109,8 +109,8 @@ class DataBackup:
                 self._store_image(image)
         dumps.sort(key=lambda dump: sum(item.allocated for item in dump[1]))
         for number, (group, items) in enumerate(dumps, 1):
-            with self._failure_noted(), _naming(items):
-                self._store_dump(group, items, share=1 if number == len(dumps) else 0.5)
+            with self._failure_noted():
+                self._store_dump_or_files(group, items, share=1 if number == len(dumps) else 0.5)
 
     @contextlib.contextmanager
     def _failure_noted(self) -> t.Iterator[None]:
@@ -200,6 +200,16 @@ class DataBackup:
             with self._steps.step(f"store {item}"):
                 snapshot = self._repository(item).store_tree(path, is_live=True, excludes=item.excludes)
             self._record([item], "live", created, snapshot, path.name)
+
+    def _store_dump_or_files(self, group: Json, items: t.Sequence[_Item], *, share: float) -> None:
+        try:
+            with _naming(items):
+                self._store_dump(group, items, share=share)
+        except (CopyFailed, Refused, EngineError) as error:
+            if not group["fallback"]:
+                raise
+            self._result.notes.append(f"The files of {_names(items)} are copied instead of a dump. {error}")
+            self._store_files("pause", self._items({**group, "method": "pause"}))
 
     def _store_dump(self, group: Json, items: t.Sequence[_Item], *, share: float) -> None:
         attempted, created = f"dump {_names(items)}", moment_text()

@@ -44,7 +44,10 @@ def test_a_narrow_point_displaces_only_narrow_ones(swarm):
     full = back_up(swarm, 2, keep=LAST_2)
     narrow = back_up(swarm, 4, "service/wiki", keep=LAST_2)
     assert swarm.ids() == [*full, *narrow[2:]]
-    assert lines(swarm.back_up("wiki", keep=LAST_2)) == f"Kept for data that newer points lack: {full[1]}, {full[0]}"
+    assert (
+        lines(swarm.back_up("wiki", keep=LAST_2))
+        == f"Kept for data that newer points lack: {full[1]}, {full[0]} (volume db of w1)"
+    )
     full = back_up(swarm, 2, keep=LAST_2)
     assert swarm.ids() == full
 
@@ -163,12 +166,12 @@ def test_a_point_from_the_future_is_neither_counted_nor_removed(swarm):
 
 
 @pytest.mark.parametrize("seed", range(6))
-def test_incomplete_points_displace_no_complete_one(tmp_path, seed):
-    """Compared with a repository to which only the complete points were written."""
+def test_a_volume_that_fails_costs_no_volume_its_history(tmp_path, seed):
+    """Compared with two repositories: one with only the complete points, and one in which nothing has failed."""
     chance = random.Random(seed)
     rules = {name: chance.randint(1, 4) for name in chance.sample(RULES, chance.randint(1, 3))}
-    troubled, flawless = History(tmp_path), History(tmp_path)
-    for each in (troubled, flawless):
+    troubled, flawless, steady = History(tmp_path), History(tmp_path), History(tmp_path)
+    for each in (troubled, flawless, steady):
         each.run("wiki", "m1")
         each.run("db", "w1")
     failure_rate = chance.choice([0.2, 0.8])
@@ -181,7 +184,9 @@ def test_incomplete_points_displace_no_complete_one(tmp_path, seed):
         listed = troubled.catalog().listed()
         assert sorted(each.id for each in listed if each.is_complete) == flawless.ids()
         assert new.id in troubled.ids() and len(listed) <= 2 * sum(rules.values())
-        assert not new.is_complete or all(each.is_complete for each in listed)
+        steady.now = troubled.now
+        steady.back_up(hours=0, keep=rules)
+        assert set(troubled.ids()) == {*flawless.ids(), *steady.ids()}
 
 
 def change(swarm, chance):

@@ -28,6 +28,9 @@ class Store:
     def restic(self, part):
         return self
 
+    def with_timeout(self, seconds):
+        return self
+
     def snapshots(self, *options):
         return [each for each in self.records if set(options[-1].split(",")) <= set(each["tags"])]
 

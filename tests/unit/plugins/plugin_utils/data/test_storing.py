@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots 
     SEALING_TAG,
     DataSnapshots,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, created_of, tags_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.pruning import SoundPoints
@@ -82,6 +83,6 @@ def test_a_point_with_a_damaged_manifest_never_counts_as_the_last_copy(tmp_path,
 
     monkeypatch.setattr(Catalog, "read", read)
     catalog = Catalog(Repository.parse({"directory": str(tmp_path / "data")}))
-    sound = SoundPoints(catalog, Inventory(listed, snapshots, []), listed)
+    sound = SoundPoints(catalog, Inventory(listed, snapshots, []), listed, Judgement())
     assert [each for each in sound.contents if each.is_complete] == [whole, oldest]
     assert oldest not in reads

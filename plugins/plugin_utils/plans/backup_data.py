@@ -297,6 +297,7 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *new.selection.notes,
         *new.comparison.notes,
         *suspect_warnings(point),
+        *new.images.notes,
         *(note for result in results for note in result.notes),
     ]
     summary.lines += [f"WARNING: {note}" for note in notes]

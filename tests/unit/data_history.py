@@ -17,8 +17,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history, points, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import backup_data
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import NODES, app, data_play, stored, swarm_of
 
@@ -71,6 +73,7 @@ class Stored:
 
     content: str
     record: Lineage | None = None
+    size: int = 1000  #: of its files. Its dump has a twentieth
 
 
 def _copy(source, held, ages):
@@ -90,6 +93,7 @@ class History:
         self.down, self.removed, self.created, self.decisions = set(), set(), 0, 0
         #: In place of the defaults: the task history by service, and by node its labels and the ages of its copies.
         self.tasks, self.labels, self.ages = {}, {}, {}
+        self.apps = {}  #: by name, services of any other shape
 
     def run(self, name, *nodes, source=None):
         """Like Swarm, it starts a task on an empty volume where the node has none."""
@@ -112,7 +116,7 @@ class History:
         return catalog
 
     def _play(self, **options):
-        apps = [app(name, source, on=nodes) for name, (source, nodes) in self.services.items()]
+        apps = [self.apps.get(name) or app(name, source, on=nodes) for name, (source, nodes) in self.services.items()]
         volumes = {node: [name for name in own if not name.startswith("/")] for node, own in self.data.items()}
         facts = {
             node: {
@@ -153,17 +157,26 @@ class History:
         return None if is_killed else storing.store(catalog, new.manifest(), None, self.staging, takes_all=takes_all)
 
     def _upload(self, node, step, fails):
-        for data in (each for group in step.groups for each in group.data if each.source not in fails):
+        for method, data in (
+            (group.method, each) for group in step.groups for each in group.data if each.source not in fails
+        ):
             own = self.data[node][data.source]
             if not own.record or own.record.id != data.lineage or data.chosen:
                 own.record = Lineage(data.kind, data.source, data.lineage, chosen=self._tick() if data.chosen else 0)
-            yield {**stored(data.source, node), "snapshot": self.volumes.add(step.tags, {"content": own.content})}
+            sizes = {"size": own.size // 20 if method == "dump" else own.size, "allocated": own.size + 4096}
+            yield {
+                **stored(data.source, node, method),
+                **sizes,
+                "snapshot": self.volumes.add(step.tags, {"content": own.content}),
+            }
 
     def restore(self, copy, node):
         before = self.data[node].get(copy.source)
         replaced = [before.record.id] if before and before.record and before.record.id != copy.lineage else []
         self.data[node][copy.source] = Stored(
-            self.content_of(copy), Lineage(copy.kind, copy.source, copy.lineage, replaced, chosen=self._tick())
+            self.content_of(copy),
+            Lineage(copy.kind, copy.source, copy.lineage, replaced, chosen=self._tick()),
+            copy.size,
         )
 
     def _tick(self):
@@ -189,13 +202,25 @@ class History:
             for each in manifests
         }
 
+    def forget_reviews(self):
+        """Turn the repository into what release 1.1.0 would have left."""
+        for snapshot in self.points.stored.values():
+            manifest = json.loads(snapshot["files"]["manifest.json"])
+            del manifest["review"], manifest["declarations"]
+            for copy in manifest["copies"]:
+                del copy["suspect"], copy["flaw"], copy["is_drained"], copy["group"]
+            text = snapshot["files"]["manifest.json"] = json.dumps(manifest).encode()
+            contents = f"contents={digest_of(contents_of(Point.parse(text, '')))}"
+            snapshot["tags"] = [contents if tag.startswith("contents") else tag for tag in snapshot["tags"]]
+
     def downgrade(self):
         """Turn the repository and the nodes into what release 1.0.0 would have left."""
+        self.forget_reviews()
         for snapshot in self.points.stored.values():
             manifest = {**json.loads(snapshot["files"]["manifest.json"]), "version": 1}
-            del manifest["ledger"], manifest["bind_sources"], manifest["review"], manifest["declarations"]
+            del manifest["ledger"], manifest["bind_sources"]
             for copy in manifest["copies"]:
-                del copy["lineage"], copy["path"], copy["is_proven"], copy["suspect"], copy["flaw"], copy["is_drained"]
+                del copy["lineage"], copy["path"], copy["is_proven"]
             snapshot["files"]["manifest.json"] = json.dumps(manifest).encode()
             snapshot["tags"] = [
                 tag for tag in snapshot["tags"] if not tag.startswith(("series", "contents", "snapshots"))

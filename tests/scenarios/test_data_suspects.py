@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An emptied volume, a crashed database and a damaged repository do not cost the last good copy."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from pathlib import Path
+
+from helpers import databases
+from helpers.backup import create_service
+from helpers.data import Repository, failure_of, typed
+
+from quorate_lab.process import wait_until
+
+VOLUMES = "/var/lib/docker/volumes"
+SELECTED = "--label=quorate.swarm.backup=true"
+
+
+def words(run):
+    return " ".join(run.readable().split())
+
+
+def failed_tasks(host, service):
+    return host.docker("service", "ps", "--format={{.CurrentState}}", service).count("Failed")
+
+
+def test_an_emptied_volume_and_a_crashed_database(lab_factory, playbook, tmp_path):
+    """The backup may or may not see a task of PostgreSQL. It does see that of slow, which lives on without answering."""
+    with lab_factory(managers=1, workers=0) as lab:
+        m1, main, far = lab.host("m1"), Repository(str(tmp_path / "main")), Repository(str(tmp_path / "far"))
+        site = {
+            **main.variables(keep_last=1),
+            "swarm_data_copies": [far.variables(keep_last=1)["swarm_data_repository"]],
+            "swarm_data_services": {"slow": {"dump": "cat /data/file", "restore": "cat > /data/file"}},
+        }
+        db = databases.deploy(
+            m1, "postgresql", "db", labels=databases.recipe_labels("postgresql"), options=["--restart-delay=15s"]
+        )
+        identity = db.container().assert_sound().identity
+        for name in ("photos", "wiki", "slow"):
+            create_service(m1, name, SELECTED, f"--mount=source={name},target=/data", "--restart-delay=1s")
+            m1.run(f"seq 1000 > {VOLUMES}/{name}/_data/file")
+        assert "SUSPECT" not in words(playbook(lab, "backup_data", site))
+        (good,) = main.points()
+
+        m1.run(f"cd {VOLUMES}; rm photos/_data/file; mv slow/_data/file slow/_data/torn; echo 1001 >> wiki/_data/file")
+        m1.run(f"docker kill $(docker ps -qf name=^db); shred -n0 -z {VOLUMES}/*/_data/pg_wal/0*")
+        wait_until(lambda: failed_tasks(m1, "db") >= 3, timeout=180, what="a crash loop")
+        for dummy in range(3):
+            m1.run("docker kill $(docker ps -qf name=^slow)")
+            wait_until(lambda: m1.docker("ps", "-qf", "name=^slow"), timeout=60, what="the next task")
+        said = words(playbook(lab, "backup_data", site))
+        assert "The copy of volume photos of m1 is SUSPECT: it is empty" in said
+        assert "The files of volume slow are copied instead of a dump" in said
+        copies = main.manifest(main.points()[-1])["copies"]
+        assert {each["uses"][0]["service"] for each in copies if each["suspect"]} == {"db", "photos", "slow"}
+        assert [each.points()[0].id for each in (main, far)] == [good.id, good.id]
+
+        playbook(lab, "restore_data", site, typed(restore_data="all", restore_data_confirmed="true"))
+        assert db.container().assert_sound().identity == identity
+        assert m1.run(f"cd {VOLUMES}; tail -qn1 photos/_data/file wiki/_data/file").stdout.split() == ["1000", "1001"]
+        assert "SUSPECT" not in words(playbook(lab, "backup_data", site))
+        assert [len(each.points()) for each in (main, far)] == [1, 1]
+
+
+def test_lost_packs_are_repaired_by_the_printed_commands(lab_factory, playbook, tmp_path):
+    with lab_factory(managers=1, workers=0) as lab:
+        m1, main, far = lab.host("m1"), tmp_path / "main", tmp_path / "far"
+        site = {"swarm_data_repository": str(main), "swarm_data_copies": [{"name": "far", "directory": str(far)}]}
+        fill = f"head -c 300000 /dev/urandom > {VOLUMES}/photos/_data/file"
+        create_service(m1, "photos", SELECTED, "--mount=source=photos,target=/data")
+        m1.run(fill)
+        playbook(lab, "backup_data", site)
+
+        def lose_pack(repository: Path) -> None:
+            max(repository.glob("volumes/data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
+
+        def repair() -> None:
+            (command,) = set(
+                re.findall(r"RESTIC_PASSWORD=.+? rebuild-index", words(playbook(lab, "list_backups", site)))
+            )
+            subprocess.run(["sh", "-c", command], check=True)
+
+        lose_pack(main)
+        said = failure_of(playbook(lab, "backup_data", site, check_rc=False))
+        assert "is INCOMPLETE. The repository had lost content of volume photos of m1" in said
+        repair()
+
+        lose_pack(far)
+        said = failure_of(playbook(lab, "backup_data", site, check_rc=False))
+        assert "The repository far is DAMAGED" in said and "INCOMPLETE" not in said
+        repair()
+
+        playbook(lab, "backup_data", site)
+        assert "DAMAGED" not in words(playbook(lab, "list_backups", site))

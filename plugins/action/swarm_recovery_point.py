@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ansible.module_utils.common.validation import check_type_dict
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
@@ -20,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data import (
     copying,
     evidence,
     history,
-    points,
     pruning,
     reading,
     storing,
@@ -29,7 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
@@ -45,6 +45,7 @@ ARGUMENTS: Json = {
     },
     "ids": {"type": "list", "elements": "str", "default": []},
     "with_retired": {"type": "bool", "default": False},
+    "resumed": {"type": "dict", "default": {}},
     "records": {"type": "list", "elements": "dict", "default": []},
     "manifest": {"type": "dict"},
     "sheet": {"type": "dict"},
@@ -89,11 +90,11 @@ class ActionModule(ActionBase):
         if step == "remove":
             return pruning.remove_points(catalog, args["ids"], cluster_ids, check_mode=check_mode)
         if step == "read":
-            return _read(
-                catalog, wanted, cluster_ids, with_archive=args["with_archive"], with_retired=args["with_retired"]
-            )
+            request = history.Wanted(wanted, _named_points(settings), args["resumed"], args["with_retired"])
+            target = Path(temporary_directory()) if args["with_archive"] else None
+            return history.read_chosen(catalog, request, cluster_ids, target)
         if step == "read_each":
-            return evidence.read_each(catalog, wanted, cluster_ids)
+            return evidence.read_each(catalog, wanted, cluster_ids, _named_points(settings))
         if step == "read_part":
             directory = Path(temporary_directory())
             return reading.read_next_part(catalog.repository, args["parts"], directory, check_mode=check_mode)
@@ -129,16 +130,8 @@ def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool
     return storing.store(catalog, point, archive, Path(temporary_directory()), sheet=sheet, takes_all=takes_all)
 
 
-def _read(
-    catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str], *, with_archive: bool, with_retired: bool
-) -> ChosenPoint:
-    listed = catalog.listed()
-    chosen = points.choose(listed, wanted, cluster_ids)
-    own = [each for each in listed if each.cluster_id == chosen.cluster_id]
-    point = history.read_wanted(catalog, chosen, own, wanted, with_retired=with_retired)
-    if not with_archive:
-        return ChosenPoint(point, own)
-    if point.archive is None:
-        remedy = f"Set swarm_recovery_point to another one of: {points.listing(own)}"
-        raise Refused(f"use recovery point {point.id}", "it is incomplete, and has no raft archive", remedy)
-    return ChosenPoint(point, own, str(catalog.extract_archive(chosen, point.archive, Path(temporary_directory()))))
+def _named_points(settings: Settings) -> Json:
+    try:
+        return t.cast(Json, check_type_dict(settings.get("swarm_data_points") or {}))
+    except (TypeError, ValueError):
+        raise Refused("use swarm_data_points", "it is not a dictionary", "Write it as service/NAME=ID") from None

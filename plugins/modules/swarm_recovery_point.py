@@ -52,6 +52,10 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  resumed:
+    description: For V(read), the ID of the point from which an unfinished restore has taken each copy, by its lineage.
+    type: dict
+    default: {}
   with_retired:
     description: With V(read), also take the newest copies of data that the swarm no longer has.
     type: bool

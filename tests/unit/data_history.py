@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history, points, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
@@ -190,9 +190,7 @@ class History:
         return sorted(each.id for each in self.catalog().listed())
 
     def read(self, wanted="latest", **options):
-        catalog = self.catalog()
-        listed = catalog.listed()
-        return history.read_wanted(catalog, points.choose(listed, wanted, []), listed, wanted, **options)
+        return history.read_chosen(self.catalog(), history.Wanted(wanted, **options), []).point
 
     def contents(self):
         """What the copies of each listed point contain, by its ID. It fails if a snapshot is missing."""

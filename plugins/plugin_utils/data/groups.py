@@ -15,7 +15,8 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, LocalData
-from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import seconds_since
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica, ServiceDataInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import dumped_targets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion import Exclusion
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.linking import linked
@@ -23,6 +24,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_storage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import ServiceSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem, SwarmData
+
+#: Seconds for which a failed task counts as a sign that the next one will fail too.
+_RECENT = 3600
 
 
 @dataclasses.dataclass
@@ -142,8 +146,8 @@ class NodeGroups:
                 f"The files of {name} are copied instead of a dump, which would tie network storage to other data"
             )
             return None
-        is_failing = self._swarm.services[name].facts.activity is Activity.FAILING  # its task may live for a second
-        return Group("dump", data, replica.task, settings.dump, targets, fallback=is_failing)
+        fallback = _keeps_crashing(self._swarm.services[name].facts)
+        return Group("dump", data, replica.task, settings.dump, targets, fallback)
 
     def _why_not_covered(self, name: str, item: DataItem) -> str:
         """Why an item may have files that the dump of a service lacks; empty if it has none."""
@@ -173,6 +177,13 @@ class NodeGroups:
             for writer in self._swarm.facts[self._node_id].writers
             if writer.volume in volumes or (item.path and f"{writer.path}/".startswith(f"{item.path}/"))
         }
+
+
+def _keeps_crashing(facts: ServiceDataInfo) -> bool:
+    """Between two crashes a database can look as if it ran, for as long as it tries to recover."""
+    recent = (task for task in facts.tasks if task.state == "failed" and seconds_since(task.created) < _RECENT)
+    crashes = collections.Counter(task.slot or task.node_id for task in recent)
+    return facts.activity is Activity.FAILING or any(count > 1 for count in crashes.values())
 
 
 def _pause_groups(items: t.Sequence[DataItem]) -> list[Group]:

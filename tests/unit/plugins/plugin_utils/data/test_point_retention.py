@@ -53,15 +53,15 @@ def test_a_narrow_point_displaces_only_narrow_ones(swarm):
 
 
 @pytest.mark.parametrize("is_old", [False, True])
-def test_latest_has_the_newest_complete_copy_of_each_volume(swarm, is_old):
-    full, narrow = back_up(swarm, 2), back_up(swarm, 2, "service/wiki")
-    swarm.back_up(fails=["wiki"])
+def test_latest_has_the_newest_copy_of_each_volume(swarm, is_old):
+    back_up(swarm, 2)
+    narrow, incomplete = back_up(swarm, 2, "service/wiki"), swarm.back_up(fails=["wiki"]).point.id
     if is_old:
         swarm.downgrade()
     point = swarm.read()
     assert (point.id, [(each.source, each.point) for each in point.copies]) == (
-        narrow[1],
-        [("wiki", ""), ("db", full[1])],
+        incomplete,
+        [("db", ""), ("wiki", narrow[1])],
     )
     assert point.services.keys() == {"wiki", "db"} and point.skipped == []
     assert [each.source for each in swarm.read(narrow[1]).copies] == ["wiki"]

@@ -14,8 +14,8 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import seconds_since
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, LocalData
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import seconds_since
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Replica, ServiceDataInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import dumped_targets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion import Exclusion

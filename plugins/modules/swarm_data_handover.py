@@ -32,6 +32,7 @@ options:
       - V(stopped) stops the services, unless they have changed since the plan.
       - V(verified) records that the target has a complete copy, and stops what a deployment has started.
       - V(started) starts the services on their new nodes, and waits until their tasks have run for ten seconds.
+        It sets the new constraints again if a deployment undoes them.
       - V(returning) stops the services to take the move back, and V(returned) starts them on their former nodes.
       - V(forgotten) removes the record.
     type: str
@@ -49,6 +50,11 @@ options:
     description: With O(state=returned), whether the source is up. Otherwise its tasks stay held.
     type: bool
     default: true
+  discard_writes:
+    description: With O(state=returning), take the move back although a task has run well on the target.
+    type: bool
+    default: false
+    version_added: 1.2.0
 seealso:
   - module: quorate.swarm.swarm_data_move
 """
@@ -63,6 +69,7 @@ EXAMPLES = r"""
 RETURN = r"""
 done: {description: Always V(true). A failed or skipped task lacks it., returned: success, type: bool}
 notes: {description: Warnings for the report., returned: success, type: list, elements: str}
+move: {description: The record after the step. Null in check mode., returned: success, type: dict, version_added: 1.2.0}
 """
 
 import typing as t
@@ -76,6 +83,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "required": True, "choices": STATES},
     "move": {"type": "dict", "required": True},
     "keep_copy": {"type": "bool", "default": False},
+    "discard_writes": {"type": "bool", "default": False},
     "source_answers": {"type": "bool", "default": True},
 }
 

@@ -29,7 +29,7 @@ attributes:
 options:
   state:
     description:
-      - V(inspected) only returns RV(data) and RV(lacking).
+      - V(inspected) only returns RV(data), RV(lacking) and RV(empty_paths), and with O(move) also RV(lost).
       - On the source, V(offered) starts the server, V(relayed) forwards a port of the controller to it, V(vacated) sets the data
         aside, and V(reinstated) puts it back.
       - On the target, V(prepared) creates the key and pulls O(images), V(connected) tests the route, V(copied) copies the live
@@ -78,6 +78,11 @@ options:
     description: With O(state=cleaned), set a copy that is not in place aside instead of removing it.
     type: bool
     default: false
+  skip_lost:
+    description: With O(state=reinstated), put back the data that still exists instead of refusing.
+    type: bool
+    default: false
+    version_added: 1.2.0
   follow:
     description: Wait for the running copy instead of starting one. The action plugin sets it, and prints the progress.
     type: bool
@@ -119,6 +124,24 @@ data:
     options: {description: The driver options of a volume., type: dict}
     users: {description: The service ID of each container that uses it., type: dict}
 lacking: {description: The problem of each missing image or path., returned: success, type: dict}
+empty_paths:
+  description: Those of O(required_paths) that have no files outside O(data).
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.2.0
+lost:
+  description: The data of O(move) that is neither in place on the source nor where it was set aside.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.2.0
+rewritten:
+  description: The volumes and bind mounts of the source that got new files after they were set aside.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.2.0
 certificate: {description: The certificate of this node for the transfer. It is not secret., returned: success, type: str}
 address: {description: Where the server or the relay listens., returned: success, type: str}
 port: {description: Its port., returned: success, type: int}
@@ -161,6 +184,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "port": {"type": "int", "default": 0},
     "relay": {"type": "str", "default": ""},
     "keep_copy": {"type": "bool", "default": False},
+    "skip_lost": {"type": "bool", "default": False},
     "follow": {"type": "bool", "default": False},
     "transfer_timeout": {"type": "int", "default": 3600},
 }

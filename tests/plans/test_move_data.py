@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import copy
 import itertools
+import json
 
 import pytest
 from cases import DATA, RED, data_of, move_data
@@ -96,6 +97,53 @@ def test_writes_on_a_target_that_has_restarted_stay_current(site, case):
     assert "The current data of db is on m2" in play(site, case.options).failures["m1"]
     assert "the current data is on m2" in play(site, CANCEL).failures["m1"]
     assert holders(site) == {"m2": f"{ORDERS}++"}
+    assert not play(site, {**CANCEL, "move_data_discard_writes": True}).failures
+    assert_back(site)
+    assert data_of(site)["m2"] == {"db.failed-move": f"{ORDERS}++"}
+
+
+def record(site, **fields):
+    labels = site.world.swarms[RED]["labels"]
+    labels["quorate.swarm.move"] = json.dumps({**json.loads(labels["quorate.swarm.move"]), **fields})
+
+
+@pytest.mark.parametrize("fields", [{"phase": "started"}, {"has_served": True}])
+def test_a_target_that_has_served_stays_current_although_no_task_runs(site, case, fields):
+    play(site, case.options, "started")
+    record(site, **fields)
+    assert "move_data_discard_writes=true" in play(site, CANCEL).failures["m1"]
+    site.world.hosts["m2"]["tasks_fail"] = True
+    assert "The current data of db is on m2" in play(site, case.options).failures["m1"]
+    assert list(holders(site)) == ["m2"]
+
+
+def test_writes_to_other_data_fail_the_rerun_and_keep_the_node(site, case):
+    play(site, case.options, "placed")
+    node = site.world.hosts["m3"]["node"]
+    record(site, strays=[{"service": "db", "node": node, "hostname": "m3", "data": ["volume db"]}])
+    options = {"remove_node_node": "w1", "remove_node_move_data": True, "remove_node_confirmed": True}
+    failure = play(site, options, role="remove_node").failures["m1"]
+    assert "writes on m3 that the current data lacks. They are in volume db" in failure
+    assert list(holders(site)) == ["m2"] and site.world.hosts["w1"]["node"] in site.world.swarms[RED]["nodes"]
+
+
+def test_a_move_whose_source_was_pruned_is_given_up_without_a_start(site, case):
+    play(site, case.options, "verified")
+    del site.world.hosts["w1"]["data"]["db.before-move"]
+    assert "w1 has lost volume db" in play(site, case.options).failures["m1"]
+    assert "restore_data=service/db" in play(site, CANCEL).failures["m1"]
+    swarm = site.world.swarms[RED]
+    assert not swarm["labels"] and "quorate.swarm.restoring" in swarm["applications"]["db"]
+    assert list(data_of(site)["m2"]) == ["db.failed-move"]
+
+
+def test_a_verified_copy_is_not_given_up_for_a_pruned_source(site, case):
+    play(site, case.options, "placed")
+    del site.world.hosts["w1"]["data"]["db.before-move"]
+    assert "the source no longer has a copy" in play(site, CANCEL).failures["m1"]
+    run = play(site, case.options)
+    assert not run.failures and holders(site) == {"m2": f"{ORDERS}+"}
+    assert sum(line.startswith("Make a backup now") for line in run.lines) == 1
 
 
 def test_the_source_stays_aside_while_a_silent_target_may_have_the_data_in_place(site, case):

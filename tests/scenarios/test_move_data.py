@@ -13,14 +13,25 @@ from helpers import databases
 from helpers.backup import ask
 from helpers.data import Repository, failure_of, typed, volumes
 from helpers.interruption import halted_before, interruption
-from helpers.moving import VOLUMES, FollowingWriter, assert_nothing_left, constraints, never_twice
+from helpers.moving import (
+    ON_W1,
+    VOLUMES,
+    FollowingWriter,
+    assert_nothing_left,
+    constraints,
+    create,
+    create_logger,
+    never_twice,
+    seen_by,
+    succeeded,
+    tasks,
+    unpin,
+)
 from helpers.new_user import environment, run_as_new_user
 from helpers.runner import collections_path
 
 from quorate_lab.process import wait_until
 
-ON_W1 = "--constraint=node.hostname==w1"
-IDLE = "trap 'exit 0' TERM; sleep 1d & wait"
 #: Fills the current directory with what a careless copy loses.
 AWKWARD = r"""
 import os, struct
@@ -69,51 +80,6 @@ def move(lab, playbook):
         return playbook(lab, "move_data", args=typed(move_data_confirmed="true", **variables), check_rc=False, env=env)
 
     return run
-
-
-def succeeded(run):
-    assert run.rc == 0, run.readable()[-5000:]
-    return run
-
-
-def create(lab, name, *options, script=""):
-    arguments = [
-        "service",
-        "create",
-        "--detach",
-        "--no-resolve-image",
-        "--restart-delay=1s",
-        f"--name={name}",
-        *options,
-    ]
-    lab.host("m1").docker(*arguments, "busybox:latest", "sh", "-c", f"{script}\n{IDLE}")
-    count = ask(lab.host("m1"), "GET", f"/services/{name}")["Spec"]["Mode"]["Replicated"]["Replicas"]
-    wait_until(lambda: len(tasks(lab, name)) == count, timeout=60, what=name, interval=0.5)
-
-
-def tasks(lab, service):
-    """Host and container of each slot."""
-    names = (
-        (host, each["Names"][0][1:]) for host in lab.hosts.values() for each in ask(host, "GET", "/containers/json")
-    )
-    return {int(name.split(".")[1]): (host, name) for host, name in names if name.startswith(f"{service}.")}
-
-
-def seen_by(lab, service, path="/data/log"):
-    return {
-        slot: (host.name, host.docker("exec", name, "cat", path)) for slot, (host, name) in tasks(lab, service).items()
-    }
-
-
-def create_logger(lab, *options, script="", name="app"):
-    """Each task appends its slot and the name of its node to /data/log."""
-    env = "--env=ME={{.Task.Slot}}@{{.Node.Hostname}}"
-    create(lab, name, env, *options, script=f'echo -n "$ME," >> /data/log; {script}')
-
-
-def unpin(lab):
-    options = ["--detach", "--no-resolve-image", "--constraint-rm=node.hostname==w1"]
-    lab.host("m1").docker("service", "update", *options, "app")
 
 
 def python(host, directory, script):

@@ -89,12 +89,16 @@ class Departure(MoveStaging):
             return self._has(EMPTIED)
         return not (self._is_empty_aside_volume and os.path.lexists(self.location.path))
 
-    def require_data(self) -> None:
-        """Refuse if the data is neither in place nor where it was set aside."""
+    @property
+    def is_lost(self) -> bool:
+        """Whether the data is neither in place nor where it was set aside."""
         is_removed = self.progress == "moving" and self._has(_RENAMED) and not os.path.lexists(self._previous)
-        if is_removed or self.lacks_previous_data or not self.current.exists():
+        return is_removed or self.lacks_previous_data or not self.current.exists()
+
+    def require_data(self) -> None:
+        if self.is_lost:
             cause = f"its data is not in {self.set_aside or self.location.path}"
-            raise Refused(f"move {self.location}", cause, "Put it there, and run again")
+            raise Refused(f"move {self.location}", cause, "Put it there. If it is lost, cancel the move")
 
     def vacate(self) -> None:
         """No container may use the location. It is safe to call this again."""

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import dataclasses
 
+from ..workloads.move_record import Move
+
 
 @dataclasses.dataclass(frozen=True)
 class InspectedData:
@@ -55,6 +57,9 @@ class DataMoveResult:
     route_problem: str = ""
     progress: CopyProgress | None = None
     set_aside: list[str] = dataclasses.field(default_factory=list)
+    empty_paths: list[str] = dataclasses.field(default_factory=list)  #: required paths without files of their own
+    lost: list[str] = dataclasses.field(default_factory=list)  #: data of an unfinished move that its source lacks
+    rewritten: list[str] = dataclasses.field(default_factory=list)  #: data that got new files after it was set aside
 
 
 @dataclasses.dataclass(frozen=True)
@@ -62,3 +67,4 @@ class HandoverResult:
     changed: bool = True
     done: bool = True
     notes: list[str] = dataclasses.field(default_factory=list)  #: warnings for the report
+    move: Move | None = None  #: as it is recorded after the step

@@ -15,6 +15,7 @@ import json
 import typing as t
 
 from ..encoding import Json, encode
+from ..engine.activity import Activity
 from ..engine.storage import LocalData, mounts_of
 from ..errors import Refused
 from .overrides.record_label import PARSE_ERRORS, UNREADABLE, json_record
@@ -27,7 +28,12 @@ HOME = "quorate.swarm.home."
 #: Begins the ID of a move, which stands for the recovery point in the label of a stopped service.
 MOVE_ID = "move-"
 FINISH_MOVE = "Run quorate.swarm.move_data to finish that move, or with move_data_cancel=true"
-_VERSION = 1
+DISCARD_WRITES = (
+    "To return to the older data of the source, run quorate.swarm.move_data with move_data_cancel=true "
+    "and move_data_discard_writes=true"
+)
+#: Version 1 lacks the fields activity, has_served, last_task and strays.
+_VERSION = 2
 _T = t.TypeVar("_T")
 
 
@@ -70,6 +76,26 @@ class MovedService:
     constraints: list[str]
     former_homes: list[str]
     homes: list[str]
+    activity: Activity = Activity.RUNNING  #: see move_tasks.activity_for_move()
+
+    @property
+    def is_restarted(self) -> bool:
+        """Whether it stops and starts with the move. The others only get their constraints, once that has succeeded."""
+        return self.activity not in (Activity.FINISHED, Activity.NEVER_STARTED)
+
+    @property
+    def is_awaited(self) -> bool:
+        return bool(self.nodes) and self.activity is Activity.RUNNING
+
+
+@dataclasses.dataclass(frozen=True)
+class Stray:
+    """A task that a deployment has started during the move, on other data than its own."""
+
+    service: str
+    node: str  #: ID
+    hostname: str
+    data: list[str]  #: the volumes and paths that it could write to
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,6 +111,9 @@ class Move:
     queued: list[str]  #: the names of the services that its run was to move next
     phase: Phase = Phase.COPYING
     returns: bool = False  #: whether it is being taken back
+    has_served: bool = False  #: whether a task that can write has run well on the target
+    last_task: str = ""  #: when the newest task from before the stop was created
+    strays: list[Stray] = dataclasses.field(default_factory=list)
 
     @property
     def names(self) -> str:
@@ -117,15 +146,21 @@ class Move:
         if not labels or MOVE not in labels:
             return None
         try:
-            return _move_of(json_record(labels[MOVE], _VERSION))
+            is_first_version = json.loads(labels[MOVE])["version"] == 1
+            return _move_of(json_record(labels[MOVE], 1 if is_first_version else _VERSION))
         except PARSE_ERRORS as error:
             raise Refused(f"read the label {MOVE} of the swarm", UNREADABLE, "Use the release that wrote it") from error
 
 
 def _move_of(record: Json) -> Move:
     data = [_instance(MovedData, each) for each in record["data"]]
-    services = [_instance(MovedService, each) for each in record["services"]]
-    return _instance(Move, {**record, "data": data, "services": services, "phase": Phase(record["phase"])})
+    services = [
+        _instance(MovedService, {**each, "activity": Activity(each.get("activity", Activity.RUNNING.value))})
+        for each in map(dict, record["services"])
+    ]
+    strays = [_instance(Stray, each) for each in record.get("strays", ())]
+    parsed = {"data": data, "services": services, "strays": strays, "phase": Phase(record["phase"])}
+    return _instance(Move, {"has_served": False, "last_task": "", **record, **parsed})
 
 
 def _instance(kind: t.Callable[..., _T], record: Json) -> _T:

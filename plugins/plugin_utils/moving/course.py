@@ -8,8 +8,14 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult, HandoverResult
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import Phase
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
+    DISCARD_WRITES,
+    Move,
+    Phase,
+    Stray,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import MoveStep, constraint_change
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
@@ -38,6 +44,7 @@ BACK = {
     "returned": "manager",
 }
 ENDING = {"source_ended": "source", "target_ended": "target", "forgotten": "manager"}
+_HANDOVERS = [name for name, side in {**FORWARD, **BACK}.items() if side == "manager"]
 _AGAIN = "Run the same command again to continue, or run quorate.swarm.move_data with move_data_cancel=true."
 
 
@@ -69,6 +76,21 @@ class Course:
         return self._play.outcome(name, object).error
 
     @property
+    def _handovers(self) -> list[HandoverResult]:
+        return list(filter(None, (self._play.outcome(name, HandoverResult).value for name in _HANDOVERS)))
+
+    @property
+    def _records(self) -> list[Move]:
+        """The move as it was planned, and after each step on the manager."""
+        return [self._move, *(result.move for result in self._handovers if result.move)]
+
+    @property
+    def _had_served(self) -> bool:
+        """Whether the target may have acknowledged writes before this run started the services."""
+        results = (self._play.outcome(name, HandoverResult).value for name in ("recorded", "committed"))
+        return self._move.phase is Phase.STARTED or any(each and each.move and each.move.has_served for each in results)
+
+    @property
     def may_have_stopped(self) -> bool:
         return self._move.has_stopped or (self._was_tried("stopped") and self._error("stopped") != "refused")
 
@@ -76,14 +98,14 @@ class Course:
     def returns(self) -> bool:
         """Whether the services go back to the source.
 
-        Once they were started on the target, only their own failure in the same run decides that. After any other fault,
-        or a later one, the target may have acknowledged writes that must stay current.
+        Once they were started on the target, they return only if this run has seen that none of them ran well. After
+        any other fault, the target may have acknowledged writes that must stay current.
         """
-        if not self.succeeded("recorded") or self.step.begins_with in ("clean", "abandon"):
+        if not self.succeeded("recorded") or self.step.begins_with == "clean":
             return False
-        if self.step.begins_with == "return":
-            return True
-        if self._move.phase is Phase.STARTED or not self.step.source.answers:
+        if self.step.begins_with in ("return", "abandon"):
+            return self.step.begins_with == "return" or bool(self.step.lost)
+        if self._had_served or not self.step.source.answers:
             return False
         return self._error("started") == "update_failed" if self._was_tried("started") else self.may_have_stopped
 
@@ -107,6 +129,11 @@ class Course:
         has_returned = self.succeeded("returned") and not self.keeps_copy
         return self.succeeded("started") or has_returned or self.step.begins_with == "clean"
 
+    @property
+    def is_abandoned(self) -> bool:
+        """Whether it ends with stopped services. A source that has lost only some data gets the rest back first."""
+        return self.step.begins_with == "abandon" and (not self.step.lost or self.succeeded("reinstated"))
+
     def summary(self) -> MoveReport:
         step, names = self.step, [each.name for each in self._move.services]
         on_source, on_target = ("vacated", "placed") if self.has_moved else ("reinstated", "withdrawn")
@@ -118,7 +145,7 @@ class Course:
         if self.has_moved:
             constraints = {each.name: each.constraints for each in self._move.services}
             return dataclasses.replace(report, outcome="moved", constraints=constraints)
-        if step.begins_with == "abandon":
+        if self.is_abandoned:
             return dataclasses.replace(report, outcome="abandoned")
         return dataclasses.replace(report, outcome="returned") if self.is_settled else report
 
@@ -127,11 +154,16 @@ class Course:
         if self.has_moved:
             yield f"Moved {step.title}"
             for name, places in self.summary().set_aside.items():
-                if places:
+                if places and not (name == step.target.name and self._has_strayed_to_target):
                     yield f"  {name}: the former data is in {', '.join(places)}. Remove it when you no longer need it"
             changes = ((each.name, constraint_change(each)) for each in self._move.services)
             yield from (f"  service {name} has {change}" for name, change in changes if change)
             yield from (f"  {line}" for line in step.stack_lines)
+            for job in (each for each in self._records[-1].services if each.activity is Activity.FINISHED):
+                yield (
+                    f"WARNING: the finished job {job.name} was scaled to 0. A deployment will run it again, "
+                    "unless its stack file has replicas: 0"
+                )
         elif self.is_settled:
             yield f"The move of {step.title} was taken back. The current data is on {step.source.name}"
         yield from (f"WARNING: {warning}" for warning in self._warnings())
@@ -140,9 +172,7 @@ class Course:
         yield from self._kept_copies()
         if self.step.begins_with == "clean" and self._move.returns:
             yield f"any writes that {self.step.target.name} accepted are kept there, under a name with .failed-move"
-        for name in ("stopped", "committed", "started", "returning", "returned"):
-            result = self._play.outcome(name, HandoverResult).value
-            yield from result.notes if result else ()
+        yield from dict.fromkeys(note for result in self._handovers for note in result.notes)
         if self.step.cancels:
             yield from self._uncleaned()
 
@@ -156,6 +186,33 @@ class Course:
                     f"Both copies are kept; that one is in {', '.join(places)}"
                 )
 
+    @property
+    def _has_strayed_to_target(self) -> bool:
+        return any(stray.node == self._move.target for record in self._records for stray in record.strays)
+
+    def _divergences(self) -> list[str]:
+        """Name the data that was written to in place of the moved data."""
+        strays = (stray for record in self._records for stray in record.strays)
+        found = [(stray.service, stray.hostname, self._places_of(stray)) for stray in strays]
+        if ended := self._play.outcome("source_ended", DataMoveResult).value:
+            found.append((self._move.names, self.step.source.name, ended.rewritten))
+        messages = (
+            f"{names} was started during the move, and may have accepted writes on {node} that the current data lacks. "
+            f"They are in {', '.join(places)}: compare that with the current data before you remove it."
+            for names, node, places in found
+            if places
+        )
+        return list(dict.fromkeys(messages))
+
+    def _places_of(self, stray: Stray) -> list[str]:
+        """What a task wrote on the target before the copy was in place has been set aside for that copy."""
+        if stray.node != self._move.target or self.succeeded("withdrawn"):
+            return stray.data
+        places = self._set_aside("placed", "target_ended")
+        if self.succeeded("placed"):
+            return places
+        return (places or [f"{data}.before-move-TIME" for data in stray.data]) if self.has_moved else stray.data
+
     def _uncleaned(self) -> list[str]:
         ends = {"source_ended": self.step.source, "target_ended": self.step.target}
         names = [end.name for name, end in ends.items() if not end.is_removed and not self.succeeded(name)]
@@ -168,6 +225,7 @@ class Course:
         steps = {**FORWARD, **BACK, **(ENDING if self.is_settled else {})}
         causes = ((hosts[side], self._play.outcome(name, object).cause) for name, side in steps.items())
         failures = list(dict.fromkeys(f"{host}: {cause}." for host, cause in causes if cause))
+        failures += self._divergences()
         is_wanted = self.step.cancels or self.has_moved
         if self.is_settled and is_wanted and self.succeeded("forgotten"):
             return failures
@@ -178,7 +236,13 @@ class Course:
         names, source, target = self._move.names, self.step.source.name, self.step.target.name
         if not self.succeeded("recorded"):
             return f"This run has not stopped {names}."
-        if self.step.begins_with == "abandon":
+        if self.is_abandoned and self.step.lost:
+            selected = ",".join(f"service/{each.name}" for each in self._move.services if each.is_restarted)
+            return (
+                f"{names} stays stopped, because {source} has lost {', '.join(self.step.lost)}. "
+                f"Run quorate.swarm.restore_data with restore_data={selected}."
+            )
+        if self.is_abandoned:
             return (
                 f"{names} stays stopped. Its data is on the former node {source}, possibly under a name with .before-move. "
                 "If that is lost, run quorate.swarm.restore_data."
@@ -191,8 +255,11 @@ class Course:
             return f"{names} is on {source} with its data. {_AGAIN}"
         if self._move.returns or self.succeeded("returning"):
             return f"{names} has not yet returned to {source}. Remove the cause, and run the same command again."
-        if self._move.phase is Phase.STARTED or self._was_tried("started"):
-            return f"The current data of {names} is on {target}, where it may have accepted writes. {_AGAIN}"
+        if self._had_served or self._was_tried("started"):
+            return (
+                f"The current data of {names} is on {target}, where it may have accepted writes. "
+                f"Run the same command again to finish the move. {DISCARD_WRITES}."
+            )
         return f"{names} may be STOPPED; no data is lost. {_AGAIN}"
 
     def _set_aside(self, *names: str) -> list[str]:

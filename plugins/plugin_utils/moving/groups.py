@@ -10,13 +10,20 @@ import copy
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import is_job, replicas_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run, qualifies
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import (
+    Place,
+    constraints_of,
+    may_run,
+    qualifies,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import update_state
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_named
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import home_constraint
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import is_pin
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import overrides_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.spread import judge
@@ -66,7 +73,7 @@ def spreading_groups(present: Layout, services: t.Iterable[str], minimum_moves: 
     layout = copy.copy(present)
     layout.nodes, layout.moved = copy.deepcopy(present.nodes), set(present.moved)
     groups: list[Group] = []
-    for name in (each for each in services if each in layout.specs):
+    for name in (each for each in services if each in layout.specs and layout.is_started_by_move(each)):
         surplus, targets = _imbalance(layout, name, minimum_moves)
         for number, source in sorted(layout.nodes[name].items(), reverse=True):
             slot = Slot(name, number)
@@ -95,11 +102,7 @@ def _imbalance(layout: Layout, name: str, minimum_moves: int) -> tuple[t.Counter
 def _group_of(layout: Layout, source: str, first: Slot, *, keeps_services: bool) -> Group:
     require_seen(layout, source, f"move {first.service}")
     place = next(each for each in layout.swarm.workloads.places if each.node.id == source)
-    idle = [
-        slot
-        for slot in layout.slots_on("")
-        if layout.is_idle(slot.service) and qualifies(place, layout.specs[slot.service]["TaskTemplate"])
-    ]
+    idle = [slot for slot in layout.slots_on("") if _may_start_on(layout, slot.service, place)]
     others, slots, pending = {*layout.slots_on(source), *idle} - {first}, [first], [first]
     while pending:
         slot = pending.pop()
@@ -114,6 +117,13 @@ def _group_of(layout: Layout, source: str, first: Slot, *, keeps_services: bool)
         slots += joining
         pending += joining
     return Group(source, sorted(slots), sorted({data for slot in slots for data in layout.data_of(slot, source)}))
+
+
+def _may_start_on(layout: Layout, name: str, place: Place) -> bool:
+    """Whether a service that has not run on any node could later start on this one."""
+    spec = layout.specs[name]
+    is_pinned_here = any(is_pin(each) and place.meets(each) for each in constraints_of(spec))
+    return not layout.is_started_by_move(name) and (is_pinned_here or qualifies(place, spec["TaskTemplate"]))
 
 
 def _ties(layout: Layout, slot: Slot, node_id: str) -> set[LocalData]:
@@ -134,7 +144,8 @@ def require_movable(layout: Layout, group: Group, *, bind_mounts: bool) -> None:
             raise Refused(group.attempted, f"it has the {data} on {layout.name(group.source)}", remedy)
     for name in group.services:
         _require_settled(layout, name, group.attempted)
-        _require_restartable(layout, name, group)
+        if layout.is_started_by_move(name) or layout.is_idle(name):
+            _require_restartable(layout, name, group)
     for service in layout.swarm.services.values():
         is_here = service.is_global and not is_job(service.spec) and service.slots_on(group.source)
         if is_here and layout.uses(Slot(service.name, 0), group.source, group.data):
@@ -145,7 +156,7 @@ def require_movable(layout: Layout, group: Group, *, bind_mounts: bool) -> None:
 
 
 def require_with_data(layout: Layout, task: TaskData) -> None:
-    if task.status is Status.LEFT and task.is_certain:
+    if task.status is Status.LEFT and task.is_certain and not layout.has_never_started(task.service):
         cause = f"task {task.name} runs on {layout.name(task.node)}, but its data is on {layout.name(task.home)}"
         raise Refused(f"move {task.service}", cause, SEE_HEALTH)
 
@@ -156,7 +167,9 @@ def _require_settled(layout: Layout, name: str, attempted: str) -> None:
     service = next(each for each in layout.swarm.workloads.services if each["Spec"]["Name"] == name)
     if labels := overrides_of(service["Spec"]):
         raise Refused(attempted, f"another operation has changed service {name} ({labels[0]})", SEE_HEALTH)
-    if update_state(service) not in ("", "completed", "rollback_completed"):
+    # Swarm pauses an update whose task ends, also that of a job which has succeeded.
+    is_halted = update_state(service).endswith("paused") and layout.activities[name] is not Activity.RUNNING
+    if update_state(service) not in ("", "completed", "rollback_completed") and not is_halted:
         cause = f"the update of service {name} is not finished ({update_state(service)})"
         raise Refused(attempted, cause, "Wait for it, or run docker service rollback")
     for task in (each for slot, each in layout.located.items() if slot.service == name):
@@ -168,6 +181,9 @@ def _require_settled(layout: Layout, name: str, attempted: str) -> None:
 def _require_restartable(layout: Layout, name: str, group: Group) -> None:
     """All tasks of a service stop, and start again as the slots 1, 2 and so on."""
     nodes, spec = layout.nodes[name], layout.specs[name]
+    if layout.activities[name] is Activity.RUNNING and layout.swarm.services[name].facts.runs_to_completion:
+        remedy = f"Wait until it has finished. To stop it and run it again, add -e swarm_rerun_jobs={name}"
+        raise Refused(group.attempted, f"job {name} is running", remedy)
     is_per_slot = any("Task.Slot" in mount["Source"] for mount in layout.swarm.services[name].mounts)
     if is_per_slot and sorted(nodes) != list(range(1, replicas_of(spec) + 1)):
         cause = f"service {name} has volumes per slot, and lacks tasks in the slots 1 to {max(nodes)}"

@@ -10,6 +10,7 @@ import posixpath
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task, replicas_of, reservations_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
@@ -18,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     paths_overlap,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME, Move
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_tasks import activity_for_move
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import without_readable
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
@@ -42,14 +44,16 @@ class Layout:
         specs: As the user wrote them.
         nodes: The node ID of each slot; empty if that is unknown. A service with 0 replicas has slot 1, where its data is.
         homes: The IDs of the nodes that have the label HOME of a service.
+        activities: How a move treats each service. A finished job that may run again is like a resting one.
         located: What is known of the data of each slot, before any move.
         moved: The services that a move has changed.
     """
 
-    def __init__(self, swarm: SwarmData) -> None:
+    def __init__(self, swarm: SwarmData, rerun_jobs: t.Container[str]) -> None:
         self.swarm = swarm
         services = [each for each in swarm.services.values() if "Replicated" in each.spec["Mode"]]
         self.specs = {each.name: without_readable(each.spec) for each in services}
+        self.activities = {each.name: self._activity_of(each, each.name in rerun_jobs) for each in services}
         self.located = {Slot(each.service, each.slot or 1): each for each in swarm.locate()}
         self.nodes = {each.name: self._nodes_of(each) for each in services}
         self.homes = {
@@ -58,6 +62,11 @@ class Layout:
         self.moved: set[str] = set()
         self._volumes = {key: {each.name: each.path for each in facts.volumes} for key, facts in swarm.facts.items()}
 
+    def _activity_of(self, service: Service, may_rerun: bool) -> Activity:
+        is_job = service.facts.runs_to_completion
+        found = activity_for_move(self.specs[service.name], service.facts.activity, is_job=is_job)
+        return Activity.RESTING if is_job and may_rerun and found in (Activity.FINISHED, Activity.RUNNING) else found
+
     def _nodes_of(self, service: Service) -> dict[int, str]:
         replicas = replicas_of(self.specs[service.name])
         active = {task.slot: task.node_id for task in self.swarm.workloads.active_tasks[service.facts.id]}
@@ -65,11 +74,21 @@ class Layout:
         found = {}
         for number in sorted(active if len(active) == replicas else last) or [1]:
             located = self.located.get(Slot(service.name, number))
-            found[number] = active.get(number) or (located.home if located else last.get(number, ""))
+            assigned = "" if self.has_never_started(service.name) else active.get(number)
+            found[number] = assigned or (located.home if located else last.get(number, ""))
         return found
 
     def is_idle(self, name: str) -> bool:
         return not replicas_of(self.specs[name])
+
+    def has_never_started(self, name: str) -> bool:
+        return self.activities[name] is Activity.NEVER_STARTED
+
+    def is_started_by_move(self, name: str) -> bool:
+        return self.activities[name] not in (Activity.STOPPED, Activity.FINISHED, Activity.NEVER_STARTED)
+
+    def has_volume(self, name: str, node_id: str) -> bool:
+        return name in self._volumes.get(node_id, ())
 
     def slots_on(self, node_id: str) -> list[Slot]:
         return [Slot(name, number) for name, own in self.nodes.items() for number, key in own.items() if key == node_id]
@@ -81,6 +100,8 @@ class Layout:
         found = local_data(
             self.specs[slot.service], workloads.policy, values=values, shared=workloads.shared.get(node_id, ())
         )
+        if self.has_never_started(slot.service) and node_id in self._volumes:
+            found = tuple(each for each in found if each.kind != "volume" or self.has_volume(each.source, node_id))
         return [LocalData(each.kind, posixpath.normpath(each.source)) for each in found]
 
     def mounts_of(self, slot: Slot, node_id: str) -> list[LocalData]:
@@ -113,7 +134,7 @@ class Layout:
             nodes, numbers = service.nodes or [move.target], sorted(self.nodes[service.name])
             self.nodes[service.name] = dict(zip(numbers, nodes) if len(numbers) == len(nodes) else enumerate(nodes, 1))
             self.specs[service.name] = with_constraints(self.specs[service.name], service.constraints)
-            self.homes[service.name] = service.homes
+            self.homes[service.name], self.activities[service.name] = service.homes, service.activity
             self.moved.add(service.name)
 
     def workloads(self) -> Workloads:
@@ -125,7 +146,7 @@ class Layout:
         tasks = [task for task in now.tasks if task.service_id not in names]
         for key, name in names.items():
             cpus, memory = reservations_of(self.specs[name]["TaskTemplate"])
-            for number, node_id in () if self.is_idle(name) else self.nodes[name].items():
+            for number, node_id in self.nodes[name].items() if self.is_started_by_move(name) else ():
                 tasks.append(Task("", key, node_id, number, "running", "running", "", "", 0, cpus, memory))
         return dataclasses.replace(now, services=services, tasks=tasks)
 

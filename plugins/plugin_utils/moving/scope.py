@@ -8,7 +8,12 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import is_job
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import is_anonymous, local_data, mounts_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    LocalData,
+    is_anonymous,
+    local_data,
+    mounts_of,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, Move
@@ -36,8 +41,10 @@ class Scope:
         sources: The IDs of the nodes that data leaves. None of them gets any, unless a spread decides that.
     """
 
-    def __init__(self, swarm: SwarmData, request: MoveRequest, options: MoveDataOptions) -> None:
-        self.layout, self.options, self._request = Layout(swarm), options, request
+    def __init__(
+        self, swarm: SwarmData, request: MoveRequest, options: MoveDataOptions, rerun_jobs: t.Container[str]
+    ) -> None:
+        self.layout, self.options, self._request = Layout(swarm, rerun_jobs), options, request
         self.unfinished = unfinished_move(swarm.swarm.view)
         self.target = ""
         self.sources: list[str] = []
@@ -144,6 +151,13 @@ class Scope:
         for task in (layout.located[slot] for slot in group.slots if slot in layout.located):
             if task.status is Status.LEFT:
                 yield f"{layout.name(task.home)} has an older copy of the data of {task.name}. The one in use will move"
-        for service in layout.swarm.services.values():
-            if is_job(service.spec) and layout.uses(Slot(service.name, 0), group.source, group.data):
-                yield f"job {service.name} mounts this data too. Pin it to the new node before its next run"
+
+    def job_warnings(self) -> t.Iterator[str]:
+        """Every update runs a service of a job mode again, so a move cannot change its constraints."""
+        layout, moved = self.layout, [(group.source, group.data) for group in self.groups]
+        move = self.unfinished
+        if move and move.source in layout.swarm.facts and not (move.returns or self._request.cancels):
+            moved.append((move.source, [LocalData(each.kind, each.source) for each in move.data]))
+        for name, service in layout.swarm.services.items():
+            if is_job(service.spec) and any(layout.uses(Slot(name, 0), source, data) for source, data in moved):
+                yield f"job {name} mounts this data too. Pin it to the new node before its next run"

@@ -9,9 +9,16 @@ import dataclasses
 import json
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import Move, MovedService, Phase
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
+    DISCARD_WRITES,
+    Move,
+    MovedService,
+    Phase,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_tasks import may_have_written_to_target
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Layout
@@ -37,16 +44,20 @@ class MoveStep:
     target: End
     images: list[str]
     cancels: bool
-    #: Where the role enters the move. `abandon` only removes the record, because the source has left the swarm.
+    #: Where the role enters the move. `abandon` starts no service, because the source or its data is gone.
     begins_with: t.Literal["copy", "place", "return", "clean", "abandon"]
     stack_lines: list[str]
+    discards_writes: bool  #: whether the user lets a cancellation go back behind what was written on the target
+    lost: list[str]  #: data that the source no longer has
 
     @property
     def title(self) -> str:
         return f"{self.move.names} from {self.source.name} to {self.target.name}"
 
 
-def step_of(layout: Layout, move: Move, *, cancels: bool = False) -> MoveStep:
+def step_of(
+    layout: Layout, move: Move, *, cancels: bool = False, discards_writes: bool = False, lost: t.Sequence[str] = ()
+) -> MoveStep:
     """Raises Refused if a node that is needed does not answer, or a cancellation would drop the current data."""
     swarm = layout.swarm
     others = {host: info for host, info in swarm.swarm.infos.items() if info.node_id not in (move.source, move.target)}
@@ -61,34 +72,53 @@ def step_of(layout: Layout, move: Move, *, cancels: bool = False) -> MoveStep:
         for key in (move.source, move.target)
     )
     services = [each for each in move.services if each.name in swarm.services]
-    images = sorted({swarm.services[each.name].facts.image for each in services if each.nodes})
+    images = sorted({swarm.services[each.name].facts.image for each in services if each.nodes and each.is_restarted})
     lines = [_stack_line(each, swarm.services[each.name].facts.stack) for each in services if constraint_change(each)]
-    step = MoveStep(move, manager, source, target, images, cancels, "clean", lines)
+    step = MoveStep(
+        move, manager, source, target, images, cancels, "clean", lines, cancels and discards_writes, list(lost)
+    )
     if move.phase is Phase.DONE:
         return step
     if cancels or move.returns:
         return _way_back(layout, step)
     _require_answers(step, [target] if move.may_be_in_place else [source, target])
+    if lost and not move.may_be_in_place:
+        remedy = "Put it back. Or give the move up with move_data_cancel=true, and run quorate.swarm.restore_data"
+        raise Refused(f"finish the move of {step.title}", f"{source.name} has lost {', '.join(lost)}", remedy)
     return dataclasses.replace(step, begins_with="place" if move.may_be_in_place else "copy")
 
 
 def _way_back(layout: Layout, step: MoveStep) -> MoveStep:
-    move, attempted = step.move, f"cancel the move of {step.title}"
+    move = step.move
     has_copy = move.may_be_in_place and not step.target.is_removed
-    if has_copy and not move.returns and (step.source.is_removed or _runs_on_target(layout, move)):
-        remedy = "Run again without move_data_cancel. You can move the data to another node afterwards"
-        raise Refused(attempted, f"the current data is on {step.target.name}", remedy)
+    if move.may_be_in_place and not move.returns:
+        _require_target_dispensable(layout, step)
     if move.has_stopped and step.source.is_removed:
         return dataclasses.replace(step, begins_with="abandon")
     if move.has_stopped:
         _require_answers(step, [step.source, step.target] if has_copy else [step.source])
-    return dataclasses.replace(step, begins_with="return")
+    return dataclasses.replace(step, begins_with="abandon" if step.lost else "return")
 
 
-def _runs_on_target(layout: Layout, move: Move) -> bool:
-    tasks = [task for task in layout.swarm.workloads.tasks if (task.node_id, task.state) == (move.target, "running")]
-    running = {task.service_id for task in tasks}
-    return move.phase is Phase.STARTED and all(each.id in running for each in move.services if each.nodes)
+def _require_target_dispensable(layout: Layout, step: MoveStep) -> None:
+    """Once the services were started there, a task may have run well that Swarm has forgotten by now."""
+    move, attempted = step.move, f"cancel the move of {step.title}"
+    services = [layout.swarm.services[each.name] for each in move.services if each.name in layout.swarm.services]
+    specs, tasks = (
+        {each.facts.id: each.spec for each in services},
+        [task for each in services for task in each.facts.tasks],
+    )
+    is_newer = move.phase is Phase.STARTED or move.has_served or may_have_written_to_target(move, specs, tasks)
+    cause, finish = (
+        f"the current data is on {step.target.name}",
+        "Run again without move_data_cancel to finish the move",
+    )
+    if step.source.is_removed or step.lost:
+        if not step.target.is_removed and (step.source.is_removed or not step.discards_writes):
+            give_up = ". If the target has lost it too, add -e move_data_discard_writes=true" if step.lost else ""
+            raise Refused(attempted, f"{cause}, and the source no longer has a copy", finish + give_up)
+    elif is_newer and not step.discards_writes:
+        raise Refused(attempted, cause, DISCARD_WRITES if step.target.is_removed else f"{finish}. {DISCARD_WRITES}")
 
 
 def _require_answers(step: MoveStep, ends: t.Iterable[End]) -> None:
@@ -130,7 +160,7 @@ def new_lines(step: MoveStep, choice: Choice) -> t.Iterator[str]:
 
 
 def hold_lines(step: MoveStep, before: Workloads) -> t.Iterator[str]:
-    service_ids = {each.id for each in step.move.services}
+    service_ids = {each.id for each in step.move.services if each.is_restarted}
     for effect in impact_of(before, [step.move.source], Event.RESTART, service_ids=service_ids).effects:
         if effect.fate is Fate.KEPT:
             yield f"  service {effect.service} will be held on {step.source.name} during the copy"
@@ -143,7 +173,20 @@ def hold_lines(step: MoveStep, before: Workloads) -> t.Iterator[str]:
 
 def _service_lines(step: MoveStep) -> t.Iterator[str]:
     for service in step.move.services:
-        if service.nodes and step.move.phase is Phase.COPYING:
+        if service.activity is Activity.FINISHED:
+            yield (
+                f"  job {service.name} has finished, and will be scaled to 0, because a new constraint would run it again. "
+                f"To run it on {step.target.name} instead, list it in swarm_rerun_jobs"
+            )
+        elif service.activity is Activity.RESTING:
+            yield f"  job {service.name} will run on {step.target.name} right after the move, and will not be waited for"
+        elif service.activity in (Activity.FAILING, Activity.NEVER_STARTED):
+            yield f"  service {service.name} does not work ({service.activity.value}), and will not be waited for"
+        if (
+            service.nodes
+            and service.activity in (Activity.RUNNING, Activity.FAILING)
+            and step.move.phase is Phase.COPYING
+        ):
             tasks = "its task" if len(service.nodes) == 1 else f"all its {len(service.nodes)} tasks"
             yield f"  service {service.name} will stop {tasks} for the last pass"
         if constraint_change(service):
@@ -155,7 +198,8 @@ def unfinished_lines(step: MoveStep) -> t.Iterator[str]:
     if step.begins_with == "clean":
         yield f"Will remove the temporary files of the move of {step.title}, which has ended"
     elif step.begins_with == "abandon":
-        yield f"Will give up the move of {step.title}, whose source has left the swarm. The services will stay stopped"
+        fate = f"has lost {', '.join(step.lost)}" if step.lost else "has left the swarm"
+        yield f"Will give up the move of {step.title}, whose source {fate}. The services will stay stopped"
     elif step.begins_with != "return":
         yield f"Will continue the move of {step.title} (phase: {move.phase.value})"
         yield from _service_lines(step)
@@ -164,5 +208,5 @@ def unfinished_lines(step: MoveStep) -> t.Iterator[str]:
         yield f"Will cancel the move of {step.title}, and {copy}. No service will stop"
     else:
         yield f"Will take back the move of {step.title}, and start the services on the data of {source}"
-        if move.phase is Phase.STARTED:
+        if move.phase is Phase.STARTED or (move.may_be_in_place and step.discards_writes):
             yield f"WARNING: they may have accepted writes on {target}, which the data of {source} lacks"

@@ -34,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Slot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.pins import pinned, without_pins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.scope import Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.staying import missing_volume, staying_paths
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 
 #: The results of swarm_data_move with the state inspected, by host.
@@ -50,6 +51,7 @@ class Inquiry:
     data: list[Json] = dataclasses.field(default_factory=list)
     images: list[str] = dataclasses.field(default_factory=list)
     required_paths: list[str] = dataclasses.field(default_factory=list)
+    move: Move | None = None  #: the unfinished one, for its source
 
 
 @dataclasses.dataclass(frozen=True)
@@ -66,8 +68,21 @@ def source_inquiries(scope: Scope) -> dict[str, Inquiry]:
     found: dict[str, Inquiry] = {}
     for group in scope.groups:
         host = swarm.hosts[group.source]
-        found.setdefault(host, Inquiry(swarm.archive_directories(host))).data += map(dataclasses.asdict, group.data)
+        inquiry = found.setdefault(host, Inquiry(swarm.archive_directories(host)))
+        inquiry.data += map(dataclasses.asdict, group.data)
+        inquiry.required_paths += [each.source for each in staying_paths(scope.layout, group, group.source)]
+    move = scope.unfinished
+    if move and move.has_stopped and move.source in swarm.facts:
+        host = swarm.hosts[move.source]
+        found.setdefault(host, Inquiry(swarm.archive_directories(host))).move = move
     return found
+
+
+def lost_data(scope: Scope, sources: Inspections) -> list[str]:
+    """What the source of the unfinished move is known to have lost."""
+    host = scope.layout.swarm.hosts.get(scope.unfinished.source, "") if scope.unfinished else ""
+    result = sources[host].value if host in sources else None
+    return result.lost if result else []
 
 
 class Targets:
@@ -91,7 +106,8 @@ class Targets:
                 for data, original in zip(self._named_on(group, node_id), self._originals(group)):
                     inquiry.data.append({**dataclasses.asdict(data), "options": original.options})
                 inquiry.images = sorted({*inquiry.images, *self._images(group)})
-                inquiry.required_paths = sorted({*inquiry.required_paths, *self._staying_paths(group, node_id)})
+                paths = (each.target for each in staying_paths(self._layout, group, node_id))
+                inquiry.required_paths = sorted({*inquiry.required_paths, *paths})
         return found
 
     def choose(self, group: Group, inspections: Inspections, move_id: str) -> Choice:
@@ -160,7 +176,7 @@ class Targets:
             return f"it takes no tasks (state {place.node.state}, availability {place.node.availability})"
         if node_id not in self._swarm.facts:
             return self._swarm.why_unseen(node_id)
-        for name in group.services:
+        for name in (each for each in group.services if not self._layout.has_never_started(each)):
             spec = self._layout.specs[name]
             if unmet := [each for each in without_pins(name, constraints_of(spec)) if not place.meets(each)]:
                 return f"it does not meet {' and '.join(unmet)} of service {name}"
@@ -168,7 +184,7 @@ class Targets:
                 return f"it lacks the platform or a plugin of service {name}"
         if not self._scope.target and not place.has(_ARCHITECTURE, architecture):
             return f"the data was written on {architecture}. If it is portable, name this node in move_data_target"
-        return ""
+        return missing_volume(self._layout, group, node_id)
 
     def _crowding(self, group: Group, node_id: str, tasks: t.Iterable[Task]) -> str:
         layout, here = self._layout, [task for task in tasks if task.node_id == node_id]
@@ -177,7 +193,7 @@ class Targets:
         present = collections.Counter(task.service_id for task in here)
         specs = (each["Spec"] for each in self._swarm.workloads.services if present[each["ID"]])
         ports = {port for spec in specs for port in _host_ports(spec)}
-        for slot in (each for each in group.slots if not layout.is_idle(each.service)):
+        for slot in (each for each in group.slots if layout.is_started_by_move(each.service)):
             spec, key = layout.specs[slot.service], self._swarm.services[slot.service].facts.id
             needed = reservations_of(spec["TaskTemplate"])
             cpus, memory = cpus - needed[0], memory - needed[1]
@@ -194,9 +210,12 @@ class Targets:
         outcome = inspections[self._swarm.hosts[node_id]]
         if outcome.value is None:
             return outcome.cause
-        needed = (*self._images(group), *self._staying_paths(group, node_id))
         originals, arrivals = self._originals(group), self._on(group, node_id, inspections)
-        problems = [*(self._occupation(node_id, each) for each in arrivals), *map(outcome.value.lacking.get, needed)]
+        problems = [
+            *(self._occupation(node_id, each) for each in arrivals),
+            *map(outcome.value.lacking.get, self._images(group)),
+            *self._path_problems(group, node_id, outcome.value),
+        ]
         if any(problems):
             return next(filter(None, problems))
         if _nesting(originals) != _nesting(arrivals):
@@ -206,6 +225,22 @@ class Targets:
             if room < size:
                 return f"it has room for {size_text(max(room, 0))}, and {size_text(size)} are needed"
         return ""
+
+    def _path_problems(self, group: Group, node_id: str, target: DataMoveResult) -> t.Iterator[str]:
+        source = self._sources[self._swarm.hosts[group.source]].value or DataMoveResult()
+        for path in staying_paths(self._layout, group, node_id):
+            if path.target in target.lacking and not (
+                path.source in source.lacking and self._has_broken_service(group)
+            ):
+                yield target.lacking[path.target]
+            elif path.needs_files and path.target in target.empty_paths and path.source not in source.empty_paths:
+                yield (
+                    f"it has no files in {path.target}, which is mounted and does not move. "
+                    "Copy them there, or list that path in swarm_disposable_volumes"
+                )
+
+    def _has_broken_service(self, group: Group) -> bool:
+        return any(map(self._layout.has_never_started, group.services))
 
     def _occupation(self, node_id: str, found: InspectedData) -> str:
         data = f"{found.kind} {found.source}"
@@ -237,36 +272,25 @@ class Targets:
         return self._on(group, group.source, self._sources)
 
     def _images(self, group: Group) -> list[str]:
-        return [self._swarm.services[name].facts.image for name in group.services if not self._layout.is_idle(name)]
-
-    def _staying_paths(self, group: Group, node_id: str) -> list[str]:
-        """The bind mounts that no moved data brings along. Swarm rejects a task if one is missing."""
-        moved = [
-            *(each.path for each in self._originals(group)),
-            *(each.source for each in self._named_on(group, node_id)),
+        return [
+            self._swarm.services[name].facts.image for name in group.services if self._layout.is_started_by_move(name)
         ]
-        paths = {
-            each.source
-            for slot in group.slots
-            for each in self._layout.mounts_of(slot, node_id)
-            if each.kind != "volume"
-        }
-        return sorted(path for path in paths if not any(paths_overlap(path, each) for each in moved))
 
     def _service(self, group: Group, name: str, target: str) -> MovedService:
         layout, before = self._layout, sorted(self._layout.nodes[name].items())
         nodes = [target if Slot(name, number) in group.slots else key for number, key in before]
-        constraints, homes = constraints_of(layout.specs[name]), sorted(set(nodes))
+        constraints, homes = constraints_of(layout.specs[name]), sorted(set(nodes) - {""})
         return MovedService(
             id=self._swarm.services[name].facts.id,
             name=name,
             mounts=mounts_digest(layout.specs[name]),
-            former_nodes=[] if layout.is_idle(name) else [key for dummy, key in before],
+            former_nodes=[] if layout.is_idle(name) else [key or group.source for dummy, key in before],
             nodes=[] if layout.is_idle(name) else nodes,
             former_constraints=constraints,
             constraints=pinned(name, constraints, homes, self._swarm.nodes),
             former_homes=layout.homes[name],
             homes=homes,
+            activity=layout.activities[name],
         )
 
 

@@ -37,7 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import 
     step_of,
     unfinished_lines,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Targets, source_inquiries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Targets, lost_data, source_inquiries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_data import MoveDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
@@ -49,6 +49,7 @@ PLANNER = Planner()
 _HOST_SETTINGS = ("__move_data_settings",)
 _SCOPE = ["__move_data_info", "__swarm_move_request"]
 _PROGRESS = ["__swarm_moves", "__move_data_progress"]
+_BACK_UP = "Make a backup now, with quorate.swarm.backup_data: earlier ones have the data and the constraints on the former nodes"
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -91,7 +92,12 @@ def _swarm(play: Play) -> SwarmData:
 
 
 def _scope(play: Play) -> Scope:
-    return Scope(_swarm(play), play.required("move_request", MoveRequest), play.options_for(MoveDataOptions))
+    return Scope(
+        _swarm(play),
+        play.required("move_request", MoveRequest),
+        play.options_for(MoveDataOptions),
+        play.shared.swarm_rerun_jobs,
+    )
 
 
 def _course(play: Play) -> Course:
@@ -104,6 +110,10 @@ def request(play: Play) -> MoveRequest:
     swarm, options = _swarm(play), play.options_for(MoveDataOptions)
     if not (options.move_data or options.cancel or unfinished_move(swarm.swarm.view)):
         raise Refused(ATTEMPTED, "nothing is named, and no move is unfinished", NAME_IT)
+    if options.discard_writes and not options.cancel:
+        raise Refused(
+            ATTEMPTED, "move_data_discard_writes applies only to a cancellation", "Add -e move_data_cancel=true"
+        )
     return parse_request(options, swarm)
 
 
@@ -131,7 +141,10 @@ def plan(play: Play) -> MovePlan:
     scope, cancels = _scope(play), play.required("move_request", MoveRequest).cancels
     planned = MovePlan(cluster_id=scope.layout.swarm.swarm.cluster_id, run=this_run("move_data", play.infos))
     if scope.unfinished:
-        planned.moves.append(step_of(scope.layout, scope.unfinished, cancels=cancels))
+        lost, discards = lost_data(scope, play.outcomes("measured", DataMoveResult)), scope.options.discard_writes
+        planned.moves.append(
+            step_of(scope.layout, scope.unfinished, cancels=cancels, discards_writes=discards, lost=lost)
+        )
         planned.lines += unfinished_lines(planned.moves[0])
     targets, warnings = Targets(scope, play.outcomes("measured", DataMoveResult)), dict.fromkeys(scope.warnings())
     for group in scope.groups:
@@ -147,6 +160,7 @@ def plan(play: Play) -> MovePlan:
         planned.reminders = [
             f"WARNING: the interrupted run was also to move {names}. This run leaves that data where it is"
         ]
+    planned.reminders += [f"WARNING: {warning}" for warning in scope.job_warnings()]
     planned.lines += planned.reminders
     return planned
 
@@ -172,7 +186,7 @@ def verdict(play: Play) -> Verdict:
         withdraws=course.withdraws,
         reinstates=course.may_have_stopped,
         keeps_copy=course.keeps_copy,
-        checks_target=course.withdraws and course.step.begins_with != "return",
+        checks_target=course.withdraws and course.step.begins_with in ("copy", "place"),
     )
 
 
@@ -180,7 +194,7 @@ def verdict(play: Play) -> Verdict:
 def ending(play: Play) -> Ending:
     """An unfinished move keeps its files and its record, but not its keys."""
     course = _course(play)
-    abandons = course.step.begins_with == "abandon"
+    abandons = course.is_abandoned
     return Ending(
         state="cleaned" if course.is_settled or abandons else "closed",
         forgets=course.is_settled or abandons,
@@ -196,15 +210,22 @@ def progress(play: Play) -> Progress:
     remaining = play.required("moves", MovePlan).moves[len(moves) :]
     if failures and remaining:
         failures.append(f"Not begun: {'; '.join(step.title for step in remaining)}.")
-    return Progress(moves=moves, lines=list(course.lines()), failures=failures, stats=MoveDataStats(False, moves))
+    lines = list(course.lines())
+    if (failures or not remaining) and any(each.outcome == "moved" for each in moves):
+        lines.append(_BACK_UP)
+    return Progress(moves=moves, lines=lines, failures=failures, stats=MoveDataStats(False, moves))
 
 
 def expected_applications(play: Play) -> Expected:
-    """Every service that was stopped must work, even if it did not before."""
+    """Every service that ran before its stop must work. One that has finished during the copy has no replicas."""
     planned, present = play.required("moves", MovePlan), recreation.only_swarm(play, ATTEMPTED).view.facts.services
     stopped = (step.move for step in planned.moves if step.move.has_stopped or not step.cancels)
-    ids = {each.id for move in stopped for each in move.services if each.nodes}
-    return Expected(swarms=[planned.cluster_id], services=[each.name for each in present or () if each.id in ids])
+    ids = {each.id for move in stopped for each in move.services if each.is_awaited}
+    return Expected(
+        swarms=[planned.cluster_id],
+        services=[each.name for each in present or () if each.id in ids],
+        may_have_no_replicas=True,
+    )
 
 
 add_application_check(PLANNER, expected_applications, required=["__move_data_info", "__swarm_moves"])

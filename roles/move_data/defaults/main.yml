@@ -6,4 +6,5 @@ move_data_bind_mounts: false
 move_data_existing: refuse
 move_data_port: 0
 move_data_cancel: false
+move_data_discard_writes: false
 move_data_confirmed: false

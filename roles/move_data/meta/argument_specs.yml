@@ -5,7 +5,7 @@ argument_specs:
     version_added: 1.1.0
     description:
       - Copies the local data of services while they run, stops them, copies and verifies the rest, and starts them on
-        the target. The source is set aside. Services that do not become healthy return to it.
+        the target. The source is set aside. The services return to it only if none has run well on the target.
       - Run it on all hosts of one swarm. It only prints the plan unless O(move_data_confirmed=true).
     options:
       move_data:
@@ -44,6 +44,13 @@ argument_specs:
         description: Take the unfinished move back instead. Its services start on the data of the source.
         type: bool
         default: false
+      move_data_discard_writes:
+        description:
+          - Let O(move_data_cancel) return to the older data of the source, although the services may have written to
+            the target. The target's copy is set aside.
+        type: bool
+        default: false
+        version_added: 1.2.0
       move_data_confirmed:
         description: Apply the plan. Without this, the role only prints it.
         type: bool

@@ -26,6 +26,7 @@
     - name: Stop the services for their return
       quorate.swarm.swarm_data_handover:
         state: returning
+        discard_writes: "{{ __move_data_step.discards_writes }}"
         move: "{{ __move_data_step.move }}"
       delegate_to: "{{ __move_data_step.manager }}"
       register: __move_data_returning
@@ -46,6 +47,7 @@
     - name: Put the source back
       quorate.swarm.swarm_data_move:
         state: reinstated
+        skip_lost: "{{ __move_data_step.begins_with == 'abandon' }}"
         move: "{{ __move_data_step.move }}"
         run: "{{ __swarm_moves.run }}"
       delegate_to: "{{ __move_data_step.source.host }}"
@@ -63,5 +65,5 @@
       delegate_to: "{{ __move_data_step.manager }}"
       register: __move_data_returned
       when:
-        - __move_data_returning.done is defined
+        - __move_data_returning.done is defined and __move_data_step.begins_with != 'abandon'
         - __move_data_reinstated.done is defined or not __move_data_verdict.reinstates

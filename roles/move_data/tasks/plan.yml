@@ -11,6 +11,8 @@
   quorate.swarm.swarm_data_move:
     state: inspected
     side: source
+    move: "{{ __move_data_sources.steps[inventory_hostname].move or {} }}"
+    required_paths: "{{ __move_data_sources.steps[inventory_hostname].required_paths }}"
     data: "{{ __move_data_sources.steps[inventory_hostname].data }}"
     private_paths: "{{ __move_data_sources.steps[inventory_hostname].private_paths }}"
   check_mode: true

@@ -40,9 +40,10 @@ def _inspected(call: Call, name: str) -> InspectedData:
 def swarm_data_move(call: Call):
     host, state = call.host, call.options["state"]
     if state == "inspected":
-        return encode(
-            DataMoveResult(changed=False, data=[_inspected(call, each["source"]) for each in call.options["data"]])
-        )
+        data = [_inspected(call, each["source"]) for each in call.options["data"]]
+        unfinished = Move.parse(call.options["move"]).data if call.options["move"] else []
+        lost = [str(each) for each in unfinished if not {each.source, each.source + ASIDE} & set(host["data"])]
+        return encode(DataMoveResult(changed=False, data=data, lost=lost))
     move = Move.parse(call.options["move"])
     if state in ("connected", "copied", "reserved", "vacated", "verified") and not host.get("transfer"):
         raise Failed("Could not continue the move: this host has restarted.")
@@ -84,7 +85,7 @@ def _act(call: Call, move: Move, name: str) -> str:
     elif state == "cleaned" and call.options["keep_copy"] and name in call.host.get("arriving", {}):
         data[name + FAILED] = call.host["arriving"][name]
         return name + FAILED
-    elif state == "reinstated" and name not in data:
+    elif state == "reinstated" and name not in data and (name + ASIDE in data or not call.options["skip_lost"]):
         data[name] = data.pop(name + ASIDE)
     return ""
 
@@ -110,7 +111,7 @@ def swarm_data_handover(call: Call):
         labels[MOVE] = ended.label()
     if state == "forgotten":
         del labels[MOVE]
-    return encode(HandoverResult())
+    return encode(HandoverResult(move=move))
 
 
 def _run_on_target(target, move: Move) -> None:

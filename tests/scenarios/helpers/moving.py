@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the scenarios of moves need: a client that follows its database, and a view of what a move leaves."""
+"""What the scenarios of moves need: small services, a client that follows its database, and a view of what a move leaves."""
 
 from __future__ import annotations
 
@@ -16,6 +16,8 @@ from quorate_lab.process import wait_until
 from .backup import ask, repeated
 from .databases import Writer
 
+ON_W1 = "--constraint=node.hostname==w1"
+IDLE = "trap 'exit 0' TERM; sleep 1d & wait"
 VOLUMES = "/var/lib/docker/volumes"
 
 
@@ -98,3 +100,48 @@ def assert_nothing_left(lab):
     script = f"""find /run/quorate-swarm-move; pgrep -ax rsync; ss -Hltnp | grep python
         find /srv {VOLUMES} -name '*quorate-swarm-arrival*' -o -name '*quorate-swarm-departure*'"""
     assert [host.run(script, check=False).stdout for host in lab.hosts.values()] == [""] * len(lab.hosts)
+
+
+def succeeded(run):
+    assert run.rc == 0, run.readable()[-5000:]
+    return run
+
+
+def create(lab, name, *options, script=""):
+    arguments = [
+        "service",
+        "create",
+        "--detach",
+        "--no-resolve-image",
+        "--restart-delay=1s",
+        f"--name={name}",
+        *options,
+    ]
+    lab.host("m1").docker(*arguments, "busybox:latest", "sh", "-c", f"{script}\n{IDLE}")
+    count = ask(lab.host("m1"), "GET", f"/services/{name}")["Spec"]["Mode"]["Replicated"]["Replicas"]
+    wait_until(lambda: len(tasks(lab, name)) == count, timeout=60, what=name, interval=0.5)
+
+
+def tasks(lab, service):
+    """Host and container of each slot."""
+    names = (
+        (host, each["Names"][0][1:]) for host in lab.hosts.values() for each in ask(host, "GET", "/containers/json")
+    )
+    return {int(name.split(".")[1]): (host, name) for host, name in names if name.startswith(f"{service}.")}
+
+
+def seen_by(lab, service, path="/data/log"):
+    return {
+        slot: (host.name, host.docker("exec", name, "cat", path)) for slot, (host, name) in tasks(lab, service).items()
+    }
+
+
+def create_logger(lab, *options, script="", name="app"):
+    """Each task appends its slot and the name of its node to /data/log."""
+    env = "--env=ME={{.Task.Slot}}@{{.Node.Hostname}}"
+    create(lab, name, env, *options, script=f'echo -n "$ME," >> /data/log; {script}')
+
+
+def unpin(lab):
+    options = ["--detach", "--no-resolve-image", "--constraint-rm=node.hostname==w1"]
+    lab.host("m1").docker("service", "update", *options, "app")

@@ -5,14 +5,17 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import functools
+import time
 import typing as t
 
 from ...encoding import Json
-from ...engine.model import replicas_of
+from ...engine.activity import Activity, activity_of, runs_to_completion
+from ...engine.model import Task, replicas_of
 from ...engine.placement import Place, constraints_of, is_active, qualifies
-from ...engine.running_tasks import PROBATION
+from ...engine.running_tasks import PROBATION, is_on_probation
 from ...engine.survey import survey
 from ...errors import Refused, Unsettled, UpdateFailed
 from ...host.critical import ended_with_controller
@@ -20,12 +23,24 @@ from ...module import Host
 from ...moment import moment_text
 from ...results.data_move import HandoverResult
 from ...workloads.data_location import data_label
-from ...workloads.move_record import FINISH_MOVE, HOME, MOVE, Move, MovedService, Phase, mounts_digest
+from ...workloads.move_record import (
+    DISCARD_WRITES,
+    FINISH_MOVE,
+    HOME,
+    MOVE,
+    Move,
+    MovedService,
+    Phase,
+    home_constraint,
+    mounts_digest,
+)
+from ...workloads.move_tasks import activity_for_move, find_strays, may_have_written_to_target, writers
+from ...workloads.node_constraints import is_pin
 from ...workloads.node_rules import changed_spec
 from ...workloads.overrides.hold_label import HOLD
 from ...workloads.overrides.registry import original_spec, overrides_of
 from ...workloads.overrides.restoring_label import restored_point
-from ...workloads.overrides.spec_edits import with_label, without_label
+from ...workloads.overrides.spec_edits import with_constraints, with_label, with_replicas, without_label
 from ..data import services
 from ..workloads.placer import write_final_spec
 from .source_hold import hold_on_source, is_held_for, release_from_source
@@ -37,6 +52,12 @@ _FOLLOWS = {
     "started": (Phase.VERIFIED, Phase.STARTED),
 }
 _PLAN_AGAIN = "Cancel the move with move_data_cancel=true, and run it again"
+#: How often the services are started if deployments keep undoing their placement.
+_MOST_STARTS = 3
+
+
+class _Deployed(Exception):
+    """A deployment has undone the new constraints of a service."""
 
 
 def hand_over(host: Host) -> HandoverResult:
@@ -49,7 +70,7 @@ def hand_over(host: Host) -> HandoverResult:
     handover = _Handover(host, recorded or planned, recorded)
     with ended_with_controller():
         getattr(handover, state)()
-    return HandoverResult(notes=handover.notes)
+    return handover.result()
 
 
 def _require_turn(state: str, planned: Move, recorded: Move | None) -> None:
@@ -76,44 +97,68 @@ def _overtaken(move: Move) -> Unsettled:
 
 
 class _Handover:
-    """Each public method is a state of swarm_data_handover. Services that have been removed are left out."""
+    """The public methods after result() are the states of swarm_data_handover. Services that have been removed are left out."""
 
     def __init__(self, host: Host, move: Move, recorded: Move | None) -> None:
         self._host, self._engine, self._move, self._recorded = host, host.engine, move, recorded
-        self._specs = {each["ID"]: each["Spec"] for each in self._engine.services()}
-        self._services = [each for each in move.services if each.id in self._specs]
-        self.notes: list[str] = []
+        self._read_specs()
+        self._notes: list[str] = []
+        #: When each task was first seen running on the target, by the monotonic clock.
+        self._running_since: dict[str, float] = {}
+
+    def result(self) -> HandoverResult:
+        return HandoverResult(notes=self._notes, move=self._move)
 
     def recorded(self) -> None:
         if self._move.phase is Phase.COPYING and not self._move.returns:
             self._require_as_planned()
             self._record(self._move)
             hold_on_source(self._engine, self._move, timeout=self._host.params["wait_timeout"])
+        elif self._move.has_stopped:
+            self._note_unwatched_tasks()
+        elif self._move.phase is Phase.DONE and not self._move.returns:
+            self._repin()
 
     def stopped(self) -> None:
         self._require_as_planned()
-        self._advance(phase=Phase.STOPPED)
+        if self._move.phase is Phase.COPYING:
+            tasks = self._engine.tasks()
+            own = {each.id: [task for task in tasks if task.service_id == each.id] for each in self._move.services}
+            self._advance(
+                phase=Phase.STOPPED,
+                services=[self._with_present_activity(each, own[each.id]) for each in self._move.services],
+                last_task=max((task.created for each in own.values() for task in each), default=""),
+            )
         self._stop(self._services)
 
     def verified(self) -> None:
         if self._move.phase is Phase.STARTED:
             return
-        self._require_as_planned()
+        self._note_unwatched_tasks()
+        if not self._move.has_served:
+            self._require_as_planned()
         self._stop(self._services)
         self._advance(phase=Phase.VERIFIED)
 
     def started(self) -> None:
-        """Raises UpdateFailed only if the tasks have failed on a node that works."""
+        """Raises UpdateFailed only if the tasks have failed on a node that works, and none has run well there."""
         self._advance(phase=Phase.STARTED)
         try:
-            self._start(PROBATION)
+            self._start_on_target()
         except UpdateFailed as error:
             if not any(node.id == self._move.target and node.state == "ready" for node in self._engine.nodes()):
                 raise Unsettled(f"start {self._move.names}", "the target is not ready", "Bring it back") from error
+            if self._move.has_served:
+                remedy = "Repair or remove that service; see docker service ps --no-trunc SERVICE"
+                raise Unsettled("start all services on the target", error.cause, remedy) from error
             raise UpdateFailed("start the services on the target", error.cause) from error
+        self._pin_others()
+        self._label_nodes([each for each in self._move.services if each.id in self._specs and not each.is_restarted])
         self._advance(phase=Phase.DONE)
 
     def returning(self) -> None:
+        if not self._move.returns and not self._host.params["discard_writes"]:
+            self._require_unserved()
         self._advance(returns=True)
         if self._move.has_stopped:
             self._stop(self._services)
@@ -125,15 +170,98 @@ class _Handover:
         except UpdateFailed as error:
             if not self._release_pinned():
                 raise
-            self.notes.append(f"Not all tasks run on their former nodes. {error.cause}")
+            self._notes.append(f"Not all tasks run on their former nodes. {error.cause}")
         if self._host.params["keep_copy"]:
-            self._advance(phase=Phase.COPYING, returns=False)
+            self._advance(phase=Phase.COPYING, returns=False, last_task="", strays=[])
         else:
             self._release_holds()
             self._advance(phase=Phase.DONE)
 
     def forgotten(self) -> None:
         self._record(None)
+
+    def _read_specs(self) -> None:
+        self._specs = {each["ID"]: each["Spec"] for each in self._engine.services()}
+
+    @property
+    def _services(self) -> list[MovedService]:
+        """Those that stop and start."""
+        return [each for each in self._move.services if each.id in self._specs and each.is_restarted]
+
+    def _with_present_activity(self, service: MovedService, tasks: t.Sequence[Task]) -> MovedService:
+        """During the copy, a job may have finished, and a service may have started for the first time."""
+        spec = self._specs[service.id]
+        now = activity_for_move(spec, activity_of(spec, tasks), is_job=runs_to_completion(spec, tasks))
+        has_ended = now.is_idle and not service.activity.is_idle
+        has_begun = service.activity is Activity.NEVER_STARTED and self._active_nodes(service) == service.former_nodes
+        return dataclasses.replace(service, activity=now) if has_ended or has_begun else service
+
+    def _start_on_target(self) -> None:
+        for dummy in range(_MOST_STARTS):
+            self._note_unwatched_tasks()
+            with contextlib.suppress(_Deployed):
+                self._start(PROBATION, self._observe)
+                self._observe(self._engine.tasks())
+                return
+        cause = "deployments keep undoing the new constraints"
+        raise Unsettled(f"start {self._move.names}", cause, "Suspend them, or change the stack file")
+
+    def _observe(self, tasks: t.Sequence[Task]) -> None:
+        """Record at once that a task has run well on the target. Raises _Deployed."""
+        now = time.monotonic()
+        for task in self._writers_on_target(tasks):
+            if task.state == "running" and now - self._running_since.setdefault(task.id, now) >= PROBATION:
+                self._advance(has_served=True)
+        self._read_specs()
+        # A deployment removes the label. If it ends a task early, that is not the fault of the target.
+        if self._running_since and not all(restored_point(self._specs[each.id]) for each in self._services):
+            self._advance(has_served=True)
+        if any(map(self._is_undone, self._services)):
+            raise _Deployed
+
+    def _writers_on_target(self, tasks: t.Iterable[Task]) -> list[Task]:
+        return [task for task in writers(self._move, self._specs, tasks) if task.node_id == self._move.target]
+
+    def _note_unwatched_tasks(self) -> None:
+        """A task that ran on the target while no run watched it may have run well."""
+        if may_have_written_to_target(self._move, self._specs, self._engine.tasks()):
+            self._advance(has_served=True)
+
+    def _require_unserved(self) -> None:
+        """A slow task may have become healthy since the wait for it ended."""
+        tasks = self._writers_on_target(self._engine.tasks()) if self._move.phase is Phase.STARTED else []
+        if self._move.has_served or any(task.state == "running" and not is_on_probation(task) for task in tasks):
+            self._advance(has_served=True)
+            raise Refused(f"take {self._move.names} back", "the target has the current data", DISCARD_WRITES)
+
+    def _is_undone(self, service: MovedService) -> bool:
+        """Whether a service that should have its new constraints has lost its pin, or has that of another node."""
+        found, wanted = (
+            {"".join(each.split()) for each in constraints}
+            for constraints in (constraints_of(original_spec(self._specs[service.id])), service.constraints)
+        )
+        only_pins_differ = all(is_pin(each) or each == home_constraint(service.name) for each in found ^ wanted)
+        return not self._move.returns and found != wanted and only_pins_differ
+
+    def _repin(self) -> None:
+        """Undo a deployment before the cleanup, after which a task could start on the source with an empty volume."""
+        if not any(node.id == self._move.target for node in self._engine.nodes()):
+            return
+        if any(self._is_undone(each) or restored_point(self._specs[each.id]) for each in self._services):
+            self._start(probation=0)
+        self._pin_others()
+
+    def _pin_others(self) -> None:
+        """Swarm runs a finished job again if its node no longer meets its constraints, unless it has 0 replicas."""
+        for service in self._move.services:
+            if service.is_restarted or service.id not in self._specs:
+                continue
+            spec = original_spec(self._specs[service.id])
+            if _has_planned_constraints(service, spec):
+                spec = with_constraints(spec, service.constraints)
+                spec = with_replicas(spec, 0) if service.activity is Activity.FINISHED else spec
+            if spec != self._specs[service.id]:
+                write_final_spec(self._engine, service.id, spec)
 
     def _advance(self, **changes: t.Any) -> None:
         self._move = dataclasses.replace(self._move, **changes)
@@ -163,11 +291,12 @@ class _Handover:
         if overrides_of(now) != own and restored_point(now) != self._move.id:
             return "another operation has changed it"
         spec = original_spec(now)
-        if mounts_digest(spec) != service.mounts or replicas_of(spec) != len(service.nodes):
+        is_scaled = service.is_restarted and replicas_of(spec) != len(service.nodes)
+        if mounts_digest(spec) != service.mounts or is_scaled:
             return "its mounts or replicas have changed"
         if not _has_planned_constraints(service, spec):
             return "its constraints have changed"
-        if self._move.phase is Phase.COPYING and self._strays(service, service.former_nodes):
+        if self._move.phase is Phase.COPYING and service.is_restarted and self._has_left(service):
             return "Swarm has moved one of its tasks"
         return ""
 
@@ -178,8 +307,8 @@ class _Handover:
         slots = nodes if len(nodes) == len(service.nodes) else {task.slot for task in tasks}
         return [nodes.get(slot, "") for slot in sorted(slots)]
 
-    def _strays(self, service: MovedService, nodes: t.Sequence[str]) -> bool:
-        return any(found not in ("", wanted) for found, wanted in zip(self._active_nodes(service), nodes))
+    def _has_left(self, service: MovedService) -> bool:
+        return any(found not in ("", own) for found, own in zip(self._active_nodes(service), service.former_nodes))
 
     def _step(self, service: MovedService) -> Json:
         """An entry of the option services of swarm_data_services. What the user has changed meanwhile stays."""
@@ -189,36 +318,41 @@ class _Handover:
         return {
             "id": service.id,
             "nodes": service.former_nodes if returns else service.nodes,
-            "constraints": constraints if is_ours else None,
+            "constraints": constraints if is_ours or self._is_undone(service) else None,
             "former_nodes": service.former_nodes,
             "replicas": len(service.nodes),
             "recovery_point": None,
+            "activity": None if service.activity is Activity.RUNNING else service.activity.value,
         }
 
     def _stop(self, stopping: t.Sequence[MovedService]) -> None:
-        names = {node.id: node.hostname for node in self._engine.nodes()}
-        for service in stopping:
-            is_deployed = self._host.params["state"] != "stopped" or self._strays(service, service.former_nodes)
-            where = sorted({names.get(key, key) for key in self._active_nodes(service) if key})
-            if is_deployed and where and not restored_point(self._specs[service.id]):
-                self.notes.append(
-                    f"service {service.name} had tasks on {', '.join(where)} during the move, and was stopped again. "
-                    "What they wrote there may not be in its current data"
-                )
+        """Record first where tasks have strayed, because the stop erases their history."""
+        is_in_place = self._move.phase in (Phase.STARTED, Phase.DONE)
+        tasks, nodes = self._engine.tasks(), self._engine.nodes()
+        self._advance(strays=find_strays(self._move, self._specs, tasks, nodes, is_in_place=is_in_place))
         services.stop(self._host, [self._step(each) for each in stopping], self._move.id)
 
-    def _start(self, probation: float) -> None:
+    def _start(self, probation: float, observe: services.Observer | None = None) -> None:
         """Tasks that an interrupted run has started on the right nodes keep running."""
-        self._stop([each for each in self._services if self._active_nodes(each) != self._step(each)["nodes"]])
-        self._label_nodes()
-        services.start(self._host, [self._step(each) for each in self._services], self._move.id, probation=probation)
+        undone = list(filter(self._is_undone, self._services))
+        self._notes += [
+            f"a deployment undid the new constraints of service {each.name}, and the move set them again"
+            for each in undone
+        ]
+        self._stop([each for each in self._services if each in undone or self._is_misplaced(each)])
+        self._label_nodes(self._services)
+        steps = [self._step(each) for each in self._services]
+        services.start(self._host, steps, self._move.id, probation=probation, observe=observe)
 
-    def _label_nodes(self) -> None:
+    def _is_misplaced(self, service: MovedService) -> bool:
+        return bool(self._active_nodes(service) != self._step(service)["nodes"])
+
+    def _label_nodes(self, moved: t.Sequence[MovedService]) -> None:
         """Declare which copies are current. The stop has erased the task history, which showed that."""
         now = moment_text()
         for node in self._engine.nodes():
             labels: dict[str, str | None] = {}
-            for service in self._services:
+            for service in moved:
                 homes = service.former_homes if self._move.returns else service.homes
                 labels[HOME + service.name] = "true" if node.id in homes else None
                 for slot, node_id in enumerate(self._step(service)["nodes"] or homes, 1):
@@ -229,7 +363,7 @@ class _Handover:
 
     def _release_holds(self) -> None:
         answers, timeout = self._host.params["source_answers"], self._host.params["wait_timeout"]
-        self.notes += [
+        self._notes += [
             f"service {name} stays held on the source, or it could start without its data. See quorate.swarm.health"
             for name in release_from_source(self._engine, self._move, answers=answers, timeout=timeout)
         ]

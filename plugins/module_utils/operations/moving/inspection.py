@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+from pathlib import Path
 
 from ...data import network, trees
 from ...data.docker_command import DockerCommand
@@ -14,6 +15,7 @@ from ...data.locations import Volumes, name_of, service_of
 from ...data.move_staging import Arrival, MoveStaging
 from ...data.private import PrivatePlaces
 from ...encoding import Json
+from ...engine.storage import is_system_path
 from ...errors import Refused
 from ...host import mounts as mount_table
 from ...host.disk import room
@@ -28,7 +30,7 @@ def inspect(host: Host) -> DataMoveResult:
     volumes, docker = volumes_here(host), DockerCommand(host.params)
     private = PrivatePlaces(host.state.path, host.params["private_paths"])
     lacking = {
-        path: f"it lacks {path}, which is mounted and does not move. Create that path"
+        path: f"it lacks {path}, which is mounted and does not move. Copy that path there"
         for path in host.params["required_paths"]
         if not os.path.exists(path)
     }
@@ -37,7 +39,10 @@ def inspect(host: Host) -> DataMoveResult:
             lacking[image] = f"{problem}. Pull or load it there"
     is_source = host.params["side"] == "source"
     data = [_inspected(volumes, private, given, is_source=is_source) for given in host.params["data"]]
-    return DataMoveResult(changed=False, data=data, lacking=lacking)
+    moving = {Path(each.path) for each in data if each.path}
+    paths = (path for path in host.params["required_paths"] if not is_system_path(path))
+    empty = [path for path in paths if not trees.has_content(Path(os.path.realpath(path)), moving)]
+    return DataMoveResult(changed=False, data=data, lacking=lacking, empty_paths=empty)
 
 
 def _inspected(volumes: Volumes, private: PrivatePlaces, given: Json, *, is_source: bool) -> InspectedData:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ...data.lock import exclusive
@@ -40,7 +41,8 @@ _ON_SESSION = {"reserved": Session.require_open, "closed": Session.close}
 def take_step(host: Host) -> DataMoveResult:
     state = host.params["state"]
     if state == "inspected":
-        return inspect(host)
+        lost = Source(host, Move.parse(host.params["move"])).lost() if host.params["move"] else []
+        return dataclasses.replace(inspect(host), lost=lost)
     move = Move.parse(host.params["move"])
     with exclusive(host.params["run"], reserve=state not in ("closed", "cleaned"), check=host.check):
         step = _step(host, move, state)

@@ -31,13 +31,18 @@ def offer_name(number: int, *, is_final: bool) -> str:
 
 
 class Source:
-    """Each method is a state of swarm_data_move."""
+    """Each method but lost() is a state of swarm_data_move."""
 
     def __init__(self, host: Host, move: Move) -> None:
         self._host, self._move, self._volumes, self._session = host, move, volumes_here(host), Session()
         self._all = [Departure(self._volumes, self._volumes.locate(vars(each)), move.id) for each in move.data]
         #: The data that is copied, by its position in the move.
         self._outer = {number: each for number, each in enumerate(self._all) if not move.data[number].is_inner}
+
+    def lost(self) -> list[str]:
+        """The data that is gone. Raises Refused if a disk is not mounted, because that proves nothing."""
+        self._require_same_disks()
+        return [str(each.location.data) for each in self._outer.values() if each.is_lost]
 
     def offered(self) -> DataMoveResult:
         params = self._host.params
@@ -67,16 +72,20 @@ class Source:
         self._require_same_disks()
         if any(each.progress == "moving" for each in self._outer.values()):
             self._await_containers()
+        skipped = [each for each in self._outer.values() if self._host.params["skip_lost"] and each.is_lost]
         with uninterrupted():
-            kept = [departure.reinstate() for departure in self._outer.values()]
+            kept = [each.reinstate() for each in self._outer.values() if each not in skipped]
+        for departure in skipped:
+            departure.remove_if_empty()
         trees.flush(self._volumes.root)
         return DataMoveResult(set_aside=list(filter(None, kept)))
 
     def cleaned(self) -> DataMoveResult:
         self._session.close()
         set_aside = self._set_aside()
-        paths = (each.current for each in self._outer.values())
-        lacking = {str(path): "it has no data" for path in paths if not trees.has_content(path)}
+        emptied = (each for each in self._outer.values() if each.is_lost or not trees.has_content(each.current))
+        lacking = {str(each.current): "it has no data" for each in emptied}
+        rewritten = [str(each.location.data) for each in self._outer.values() if each.is_vacated and each.has_content]
         if set_aside and not self._move.returns:
             for departure in self._all:
                 record = lineage_file(self._volumes, departure.location)
@@ -84,7 +93,7 @@ class Source:
                     replace_record(record, None)
                 departure.remove_if_empty()
         discard_all(self._volumes, self._outer.values())
-        return DataMoveResult(set_aside=set_aside, lacking=lacking)
+        return DataMoveResult(set_aside=set_aside, lacking=lacking, rewritten=rewritten)
 
     def _require_same_disks(self) -> None:
         for number, departure in self._outer.items():
@@ -105,7 +114,7 @@ class Source:
         return Origin(path.is_dir(), selinux.labels_files(path), dict(departure.location.labels), lineage)
 
     def _set_aside(self) -> list[str]:
-        return [each.set_aside for each in self._outer.values() if each.progress == "moving"]
+        return [each.set_aside for each in self._outer.values() if each.progress == "moving" and not each.is_lost]
 
     def _await_containers(self) -> None:
         require_unused(self._volumes, self._all, replaces=True, timeout=self._host.params["wait_timeout"], verb="move")

@@ -23,7 +23,7 @@ from ..workloads.hold import NodeHolds, hold, rewrite_held, write_hold
 
 def hold_on_source(engine: Engine, move: Move, *, timeout: float) -> None:
     """The plan warns of the services that cannot be held. Dead tasks need no note: the move starts all tasks anew."""
-    service_ids = {each.id for each in move.services}
+    service_ids = {each.id for each in move.services if each.is_restarted}
     impact = impact_of(read_workloads(engine, Policy()), [move.source], Event.RESTART, service_ids=service_ids)
     effects = tuple(
         dataclasses.replace(each, hold=dataclasses.replace(each.hold, move=move.id), may_stay_dead=False)

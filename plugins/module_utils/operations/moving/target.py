@@ -72,6 +72,8 @@ class Target:
 
     def placed(self) -> DataMoveResult:
         self._require_same_disks()
+        if self._move.phase is Phase.STARTED and all(each.location.path.exists() for each in self._all):
+            return DataMoveResult(changed=False, set_aside=self._set_aside())  # a prune may have removed the records
         for arrival in self._outer.values():
             arrival.require_ready()
         self._require_vacant()

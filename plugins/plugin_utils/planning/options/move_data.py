@@ -18,4 +18,5 @@ class MoveDataOptions:
     existing: t.Literal["refuse", "set_aside"] = "refuse"
     port: int = 0
     cancel: bool = False
+    discard_writes: bool = False
     confirmed: bool = False

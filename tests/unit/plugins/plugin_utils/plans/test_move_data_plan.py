@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, data_p
 SLOTS = "db-{{.Task.Slot}}"
 
 
-def planned(*apps, what="db", found=None, lacking=None, request=None, **options):
+def planned(*apps, what="db", found=None, lacking=None, empty=None, request=None, **options):
     """Plan with volumes of 100 bytes, and targets with room for 150. C(found) changes what a host reports of its data."""
     volumes = {}
     for each in apps:
@@ -28,7 +28,7 @@ def planned(*apps, what="db", found=None, lacking=None, request=None, **options)
             for one in each.service["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"]
         ):
             name = source.replace("{{.Task.Slot}}", str(task.get("Slot")))
-            if name and not name.startswith("/"):
+            if name and not name.startswith("/") and task["Status"]["State"] != "rejected":
                 volumes.setdefault(task["NodeID"][3:], []).append(VolumeInfo(name, path=f"/volumes/{name}"))
     play = data_play(*apps, volumes=volumes, move_data=[what] if what else [], **options)
     play.register("move_request", {"m1": encode(request or move_data.request(play))})
@@ -41,7 +41,11 @@ def planned(*apps, what="db", found=None, lacking=None, request=None, **options)
                 for each in inquiry.data
             ]
             data = [dataclasses.replace(each, **(found or {}).get(host, {})) for each in data]
-            results[host] = encode(DataMoveResult(data=data, lacking=(lacking or {}).get(host, {})))
+            results[host] = encode(
+                DataMoveResult(
+                    data=data, lacking=(lacking or {}).get(host, {}), empty_paths=(empty or {}).get(host, [])
+                )
+            )
         play.register(name, results)
 
     inspect("measured", move_data.sources(play), exists=True, size=100)
@@ -154,3 +158,65 @@ def test_data_that_stays_on_an_emptied_node_is_named():
 def test_refusals(apps, options, message):
     with pytest.raises(Refused, match=message):
         planned(app("db", "db"), *apps, **options)
+
+
+@pytest.mark.parametrize(
+    ("reported", "message"),
+    [
+        ({"lacking": {"w2": {"/srv/site": "it lacks it"}}}, "it lacks it"),
+        ({"empty": {"w2": ["/srv/site"]}}, "no files in /srv/site"),
+    ],
+)
+def test_a_read_only_path_around_moved_data_must_be_on_the_target(reported, message):
+    with pytest.raises(Refused, match=message):
+        planned(
+            app("db", "/srv/site/uploads", mount("/srv/site", ReadOnly=True)), target="w2", bind_mounts=True, **reported
+        )
+    inside = app("db", "/srv", mount("/srv/site", ReadOnly=True))
+    assert titles(planned(inside, target="w2", bind_mounts=True, **reported)) == ["db from w1 to w2"]
+
+
+@pytest.mark.parametrize(("on_source", "disposable"), [(["/srv/site"], []), ([], ["/srv/site"])])
+def test_a_path_may_be_empty_if_it_was_or_is_disposable(on_source, disposable):
+    db, empty = app("db", "db", mount("/srv/site", ReadOnly=True)), {"w1": on_source, "w2": ["/srv/site"]}
+    assert titles(planned(db, target="w2", empty=empty, swarm_disposable_volumes=disposable)) == ["db from w1 to w2"]
+
+
+def test_a_shared_volume_that_the_spec_does_not_define_must_be_on_the_target():
+    apps = app("db", "db", "media"), app("web", "media", on=["w2"])
+    assert titles(planned(*apps, swarm_shared_volumes=["media"])) == ["db from w1 to w2"]
+    with pytest.raises(Refused, match="lacks the shared volume media"):
+        planned(*apps, target="m1", swarm_shared_volumes=["media"])
+
+
+def job(state):
+    made = app("seed", "db")
+    made.service["Spec"]["Labels"]["quorate.swarm.job"] = "true"
+    made.service["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": "none"}
+    made.tasks[0].update(Status={"State": state}, DesiredState="running" if state == "running" else "shutdown")
+    return made
+
+
+@pytest.mark.parametrize(
+    ("state", "rerun", "line"),
+    [
+        ("complete", [], "will be scaled to 0"),
+        ("complete", ["seed"], "will run on w2"),
+        ("running", ["seed"], "will run on w2"),
+    ],
+)
+def test_the_plan_says_what_becomes_of_a_job(state, rerun, line):
+    lines = "\n".join(planned(app("db", "db"), job(state), target="w2", swarm_rerun_jobs=rerun).lines)
+    assert line in lines and "seed will get the constraint node.hostname==w2" in lines
+
+
+def test_a_job_is_not_interrupted_without_consent():
+    with pytest.raises(Refused, match="swarm_rerun_jobs=seed"):
+        planned(app("db", "db"), job("running"))
+
+
+def test_a_service_that_has_never_started_needs_neither_its_image_nor_its_volumes():
+    broken = app("broken", "db", "unborn", constraints=["node.hostname==w1"])
+    broken.tasks[0].update(Status={"State": "rejected"}, DesiredState="shutdown")
+    plan = planned(app("db", "db"), broken, what="node/w1", target="w2", lacking={"w2": {"broken": "no image"}})
+    assert titles(plan) == ["broken, db from w1 to w2"] and [each.source for each in plan.moves[0].move.data] == ["db"]

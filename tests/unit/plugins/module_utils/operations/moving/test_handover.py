@@ -17,7 +17,9 @@ from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, 
 from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler
 
 LABEL = "quorate.swarm.move"
-MOVE = json.loads((Path(__file__).parents[4] / "fixtures/move-label-1.json").read_text())
+FIRST_VERSION, MOVE = (
+    json.loads((Path(__file__).parents[4] / f"fixtures/move-label-{n}.json").read_text()) for n in (1, 2)
+)
 
 
 class Swarm:
@@ -42,6 +44,14 @@ class Swarm:
             assert not result.get("failed"), result["msg"]
             result = self._run_module(swarm_data_handover.main, **{"state": state, "move": MOVE, **options})
         return result
+
+    def with_companion(self, activity, *, read_only=False, **template):
+        """Add a second user of the volume. Returns it, and the move of both."""
+        mounts = [{"Type": "volume", "Source": "db", "Target": "/data", "ReadOnly": read_only}]
+        service = api_service("side", "node.hostname==w1", container={"Mounts": mounts, "Args": ["sh"]})
+        service["Spec"]["TaskTemplate"].update(template)
+        planned = {**MOVE["services"][0], "id": "id-side", "name": "side", "activity": activity}
+        return self.scheduler.add(service), {**MOVE, "services": [*MOVE["services"], planned]}
 
     def deploy(self, spec):
         self.db["Spec"] = copy.deepcopy(spec)
@@ -99,10 +109,101 @@ def test_a_target_that_is_down_is_not_a_failure_of_the_task(swarm):
     assert swarm.take("recorded", "stopped", "verified", "started")["error"] == "unsettled"
 
 
-def test_a_deployment_during_the_stop_is_stopped_and_named(swarm):
-    swarm.take("recorded", "stopped")
+def test_a_deployment_during_the_stop_is_stopped_and_named(swarm, unpinned):
+    swarm.take("recorded", "stopped", move=unpinned)
     swarm.deploy(swarm.original)
-    assert "had tasks on w1" in swarm.take("verified")["notes"][0] and swarm.runs_on == []
+    assert swarm.take("verified")["done"] and swarm.runs_on == []
+    assert swarm.take("started")["move"]["strays"] == [
+        {"service": "db", "node": "id-m1", "hostname": "m1", "data": ["volume db"]}
+    ]
+
+
+@pytest.mark.parametrize("constraints", [["node.hostname==w1"], ["node.hostname==m1"], []])
+@pytest.mark.parametrize("deployments", [1, 99])
+def test_a_deployment_after_the_start_does_not_send_the_service_back(swarm, api, monkeypatch, constraints, deployments):
+    deployed, remaining = copy.deepcopy(swarm.original), list(range(deployments))
+    deployed["TaskTemplate"]["Placement"] = {"Constraints": constraints}
+
+    def list_and_deploy(request):
+        answer = copy.deepcopy(swarm.scheduler._list_tasks(request))
+        if "filters" not in request.params and swarm.runs_on == ["w2"] and remaining:
+            remaining.pop()
+            swarm.deploy(deployed)
+        return answer
+
+    monkeypatch.setattr(handover, "PROBATION", 1)
+    api.answers["/tasks"] = list_and_deploy
+    result = swarm.take("recorded", "stopped", "verified", "started")
+    if deployments == 1:
+        assert "the move set them again" in result["notes"][0] and swarm.runs_on == ["w2"]
+        assert swarm.db["Spec"]["TaskTemplate"]["Placement"] == {"Constraints": ["node.hostname==w2"]}
+    else:
+        assert result["error"] == "unsettled" and swarm.take("returning")["error"] == "refused"
+
+
+def test_a_deployment_before_an_interrupted_cleanup_is_undone(swarm):
+    swarm.take("recorded", "stopped", "verified", "started")
+    swarm.deploy(swarm.original)
+    assert swarm.take("recorded", move=swarm.record)["done"] and swarm.runs_on == ["w2"]
+
+
+def test_a_task_that_a_deployment_started_on_the_copy_makes_it_current(swarm):
+    swarm.take("recorded", "stopped", "verified")
+    swarm.original["TaskTemplate"]["Placement"] = {"Constraints": ["node.hostname==w2"]}
+    swarm.deploy(swarm.original)
+    swarm.scheduler.failing["db"] = "unhealthy"
+    assert swarm.take("verified", "started")["error"] == "unsettled"
+    assert swarm.take("returning")["error"] == "refused"
+
+
+def test_only_the_user_goes_back_once_a_task_has_run_well(swarm):
+    dummy, move = swarm.with_companion("running")
+    swarm.scheduler.failing["side"] = "unhealthy"
+    assert swarm.take("recorded", "stopped", "verified", "started", move=move, wait_timeout=2)["error"] == "unsettled"
+    assert "move_data_discard_writes" in swarm.take("returning")["msg"] and swarm.runs_on == ["w2"]
+    swarm.scheduler.failing.clear()
+    assert swarm.take("returning", "returned", discard_writes=True)["done"] and swarm.runs_on == ["w1"]
+
+
+def test_a_reader_that_runs_well_does_not_keep_a_failing_writer_on_the_target(swarm):
+    dummy, move = swarm.with_companion("running", read_only=True)
+    swarm.scheduler.failing["db"] = "unhealthy"
+    assert (
+        swarm.take("recorded", "stopped", "verified", "started", move=move, wait_timeout=2)["error"] == "update_failed"
+    )
+    assert swarm.take("returning")["done"]
+
+
+@pytest.mark.parametrize("activity", ["resting", "failing", "never started"])
+def test_a_service_that_did_not_run_moves_and_is_not_waited_for(swarm, activity):
+    swarm.scheduler.failing["side"] = "no such image"
+    side, move = swarm.with_companion(activity)
+    assert swarm.take("recorded", "stopped", "verified", "started", move=move)["done"]
+    assert swarm.scheduler.nodes_of(side) == ["w2"] and not side["Spec"]["Labels"]
+
+
+@pytest.mark.parametrize("planned", ["finished", "running"])
+@pytest.mark.parametrize("succeeds", [False, True])
+def test_a_finished_job_gets_no_new_task(swarm, planned, succeeds):
+    side, move = swarm.with_companion(planned, RestartPolicy={"Condition": "none"})
+    swarm.scheduler.swarm.tasks[-1].update(Status={"State": "complete"}, DesiredState="shutdown")
+    before = copy.deepcopy(side)
+    ending = ["started"] if succeeds else ["returning", "returned"]
+    assert swarm.take("recorded", "stopped", "verified", *ending, move=move)["done"]
+    if succeeds:
+        assert side["Spec"]["TaskTemplate"]["Placement"] == {"Constraints": ["node.hostname==w2"]}
+        assert swarm.scheduler.nodes_of(side) == []
+    else:
+        assert side == before
+
+
+@pytest.mark.parametrize("taken", [1, 2, 3])
+def test_a_record_of_the_first_version_is_finished(swarm, taken):
+    states = ["recorded", "stopped", "verified", "started", "forgotten"]
+    swarm.take(*states[:taken])
+    move = {**FIRST_VERSION, "phase": swarm.record["phase"]}
+    swarm.spec["Labels"][LABEL] = json.dumps(move)
+    assert swarm.take("recorded", *states[taken:], move=move)["done"] and swarm.runs_on == ["w2"]
 
 
 @pytest.mark.parametrize(
@@ -127,8 +228,8 @@ def test_a_step_out_of_turn_is_refused(swarm):
     assert "another run" in swarm.take("stopped", "recorded")["msg"]
     assert "another run" in swarm.take("returning", "verified")["msg"]
     assert swarm.take("returned", keep_copy=True)["done"] and swarm.record == MOVE
-    swarm.spec["Labels"][LABEL] = json.dumps({**MOVE, "version": 2})
-    assert "newer release" in swarm.take("forgotten")["msg"] and swarm.record["version"] == 2
+    swarm.spec["Labels"][LABEL] = json.dumps({**MOVE, "version": 3})
+    assert "newer release" in swarm.take("forgotten")["msg"] and swarm.record["version"] == 3
 
 
 @pytest.fixture

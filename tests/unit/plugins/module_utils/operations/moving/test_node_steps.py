@@ -221,3 +221,42 @@ def test_an_inspection_names_each_obstacle(ends):
     assert first["size"] > 0 and first["users"] == {"db.1": "id-db"} and list(result["lacking"]) == ["/no/such/path"]
     for found, cause in zip(others, ["mounted inside", "network file system", "neither a file", "state and keys"]):
         assert cause in found["problem"]
+
+
+def test_moved_data_is_no_content_of_a_path_around_it(ends):
+    ends.plan("directory")
+    options = {"data": [bind(ends.old)], "required_paths": [str(ends.srv)]}
+    assert ends.step("source", "inspected", **options)["empty_paths"] == [str(ends.srv)]
+    write(ends.srv / "index.html", "page")
+    assert ends.step("source", "inspected", **options)["empty_paths"] == []
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_source_that_has_lost_its_data_can_be_given_up(ends, kind):
+    ends.plan(kind)
+    ends.connect()
+    aside = ends.aside(ends.step("source", "vacated"))
+    assert ends.step("source", "inspected")["lost"] == []
+    shutil.rmtree(aside)
+    ends.step("source", "reinstated", skip_lost=True)
+    assert len(ends.step("source", "inspected")["lost"]) == 1
+    cleaned = ends.step("source", "cleaned")
+    assert cleaned["lacking"] and not cleaned["set_aside"]
+
+
+@pytest.mark.parametrize("is_written", [False, True])
+def test_the_cleanup_names_files_that_were_written_to_the_vacated_source(ends, is_written):
+    ends.plan("mount point")
+    ends.transfer()
+    write(ends.old, {"late": "accepted"} if is_written else {})
+    assert ends.step("source", "cleaned")["rewritten"] == [f"bind mount {ends.old}"] * is_written
+
+
+def test_a_copy_that_differs_after_the_last_pass_is_not_put_in_place(ends, monkeypatch):
+    ends.plan("volume")
+    ends.connect()
+    ends.step("target", "copied")
+    ends.step("source", "vacated")
+    monkeypatch.setattr(passes.Mirror, "complete", lambda mirror, progress: write(mirror.path / "a", "bad"))
+    assert "differs from the source" in ends.attempt("target", "verified")["msg"]
+    assert ends.attempt("target", "placed")["failed"]

@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the tasks of its services tell a move: which ones to restart, and where they may have written. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..encoding import Json
+from ..engine.activity import Activity
+from ..engine.model import Node, Task, replicas_of
+from ..engine.placement import is_active
+from ..engine.running_tasks import is_restarted
+from ..engine.storage import Policy, mounts_of
+from .data_location import data_on
+from .move_record import Move, MovedService, Stray
+
+
+def activity_for_move(spec: Json, activity: Activity, *, is_job: bool) -> Activity:
+    """How a move treats a replicated service.
+
+    FINISHED stands for every job that Swarm would not run again by itself, and RESTING for every job that it would.
+    """
+    if not replicas_of(spec):
+        return Activity.STOPPED
+    if not is_job or activity is Activity.NEVER_STARTED:
+        return activity
+    if is_restarted(spec, "complete"):
+        return Activity.RESTING
+    has_ended = activity.is_idle or (activity is Activity.FAILING and not is_restarted(spec, "failed"))
+    return Activity.FINISHED if has_ended else activity
+
+
+def writers(move: Move, specs: t.Mapping[str, Json], tasks: t.Iterable[Task]) -> list[Task]:
+    """The tasks of a move that have had a process and a writable mount since its stop. `specs` is by service ID."""
+    own = {each.id for each in move.services if each.id in specs and _writable(each, specs[each.id], 1, "", "")}
+    recent = (task for task in tasks if is_active(task) or task.created > move.last_task)
+    return [task for task in recent if task.service_id in own and _has_run(task)]
+
+
+def may_have_written_to_target(move: Move, specs: t.Mapping[str, Json], tasks: t.Iterable[Task]) -> bool:
+    return move.may_be_in_place and any(task.node_id == move.target for task in writers(move, specs, tasks))
+
+
+def find_strays(
+    move: Move, specs: t.Mapping[str, Json], tasks: t.Iterable[Task], nodes: t.Iterable[Node], *, is_in_place: bool
+) -> list[Stray]:
+    """Add the tasks that have run away from their data to the recorded ones. The source reports writes to it by itself."""
+    services, hostnames = {each.id: each for each in move.services}, {node.id: node.hostname for node in nodes}
+    found = list(move.strays)
+    for task in writers(move, specs, tasks):
+        service, spec = services[task.service_id], specs[task.service_id]
+        former, present = service.former_nodes or [move.source], service.nodes or [move.target]
+        if any("Task.Slot" in (mount.get("Source") or "") for mount in mounts_of(spec)):
+            former, present = former[task.slot - 1 : task.slot], present[task.slot - 1 : task.slot]
+        if not former or task.node_id in former or (is_in_place and task.node_id in present):
+            continue
+        hostname = hostnames.get(task.node_id, task.node_id)
+        stray = Stray(service.name, task.node_id, hostname, _writable(service, spec, task.slot, task.node_id, hostname))
+        if stray not in found:
+            found.append(stray)
+    return found
+
+
+def _has_run(task: Task) -> bool:
+    """A task also fails if its container cannot start."""
+    if task.state == "failed":
+        return "starting container failed" not in task.error
+    return bool(task.node_id) and task.state in ("starting", "running", "complete", "shutdown")
+
+
+def _writable(service: MovedService, spec: Json, slot: int, node_id: str, hostname: str) -> list[str]:
+    mounts = [mount for mount in mounts_of(spec) if not mount.get("ReadOnly")]
+    writing = {"ID": service.id, "Spec": {**spec, "TaskTemplate": {"ContainerSpec": {"Mounts": mounts}}}}
+    return [str(data) for data in data_on(writing, slot, node_id, hostname, Policy())]

@@ -20,6 +20,7 @@ from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.placement import REPLACED, is_active
 from ...engine.previous_spec import forget_previous_spec
+from ...engine.purpose import Purpose, is_scheduled, purpose_of
 from ...engine.storage import Policy, local_data
 from ...errors import ELECTION_ERRORS, Refused, TimedOut
 from ...moment import moment, moment_text
@@ -172,12 +173,15 @@ class NodeHolds:
         """The noted tasks that have ended without a successor."""
         noted = [task for task in self.tasks if self.note and task.id in self.note.tasks and task.desired == "shutdown"]
         noted = [task for task in noted if PARKED not in overrides_of(self.services[task.service_id])]
+        noted = [task for task in noted if not _needs_no_revival(self.services[task.service_id], task)]
         return [task for task in noted if not any(_replaces(other, task) for other in self.tasks)]
 
     def starting(self, service_id: str) -> list[Task]:
         """The held tasks of a service that do not run yet."""
         slots = self.holds[service_id].slots
         own = [task for task in self.tasks if task.service_id == service_id and task.slot in slots]
+        if self.holds[service_id].unawaited:
+            own = [task for task in own if not task.node_id]
         return [task for task in own if task.desired not in REPLACED and task.state != "running"]
 
     def revive(self, *, with_global: bool = True) -> bool:
@@ -220,6 +224,11 @@ class NodeHolds:
         if self.note:
             change = functools.partial(without_label, label=HOLD)
             self.engine.update_node(self.node_id, change, attempted=f"change node {self.node_id}")
+
+
+def _needs_no_revival(spec: Json, ended: Task) -> bool:
+    """Whether a task is that of a job which has done its work, or which its scheduler starts again."""
+    return purpose_of(spec) is Purpose.JOB and (ended.state == "complete" or is_scheduled(spec))
 
 
 def _replaces(other: Task, task: Task) -> bool:

@@ -143,7 +143,7 @@ def test_a_verified_copy_is_not_given_up_for_a_pruned_source(site, case):
     assert "the source no longer has a copy" in play(site, CANCEL).failures["m1"]
     run = play(site, case.options)
     assert not run.failures and holders(site) == {"m2": f"{ORDERS}+"}
-    assert sum(line.startswith("Make a backup now") for line in run.lines) == 1
+    assert "".join(run.lines).count("Make a backup now") == 1
 
 
 def test_the_source_stays_aside_while_a_silent_target_may_have_the_data_in_place(site, case):

@@ -150,7 +150,20 @@ class DataLocator:
                 slots[task.slot].append(task)
         active = {slot: task.node_id for slot, own in slots.items() for task in own if is_active(task)}
         nodes = {slot: self._present(node_id) for slot, node_id in active.items()}
-        return self._of_slots(service, self._runs(service, slots) or {0: []}, nodes)
+        runs = self._runs(service, slots) or {0: []}
+        found = self._of_slots(service, runs, nodes)
+        if self._workloads.runs_to_completion(service):
+            return [self._of_job(service, each, runs[each.slot]) for each in found]
+        return found
+
+    def _of_job(self, service: Json, task: TaskData, runs: t.Sequence[TaskRun]) -> TaskData:
+        """Each run of a job may be on another node. Its current data is that of its last run, and it never leaves it."""
+        if runs:
+            last = self._settled(service, dataclasses.replace(task, node=runs[-1].node_id))
+            host = self._hosts.get(last.home)
+            if host is None or any(host.holds(data) is not False for data in last.data):
+                task = dataclasses.replace(last, node=task.node)
+        return dataclasses.replace(task, node="") if task.status is Status.LEFT else task
 
     def of_runs(self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]]) -> dict[int, TaskData]:
         """Locate each slot's data from the task history of a raft store. Each task counts as being where it last ran.

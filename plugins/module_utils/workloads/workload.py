@@ -121,7 +121,9 @@ def read_workloads(engine: Engine, policy: Policy, *, here: str = "") -> Workloa
 
 
 def volumes_of(engine: Engine) -> list[Json]:
-    return list(engine.call("GET", "/volumes", attempted="read the volumes").get("Volumes") or ())
+    """The engine also lists `lost+found` of a file system that is mounted on its volumes. No volume can have that name."""
+    listed = engine.call("GET", "/volumes", attempted="read the volumes").get("Volumes") or ()
+    return [volume for volume in listed if volume["Name"] != "lost+found"]
 
 
 def shared_storage(engine: Engine) -> list[str]:

@@ -17,10 +17,12 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import OVERRIDES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     KnownData,
     Ledger,
@@ -32,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_storage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.silent_nodes import SilentNodes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem
 
 Key = t.Tuple[str, LocalData]
@@ -54,7 +57,7 @@ def ledger_of(points: t.Iterable[Point]) -> Ledger:
             known[copy.lineage] = KnownData(
                 copy.lineage, copy.kind, copy.source, copy.node_id, hostname, claims, is_marked=False
             )
-    return Ledger(list(known.values()), sorted(images), ledger.given_up)
+    return Ledger(list(known.values()), sorted(images), ledger.given_up, [] if without else ledger.bare_nodes)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -124,6 +127,9 @@ class Comparison:
             for gap in self._suspected
             if self._is_selected(gap) and not _is_named(gap, give_up)
         ]
+        self._silent = SilentNodes(selection, ledger)
+        self.failures += self._silent.failures
+        self.notes += self._silent.notes
         self._given_up += [gap for gap in self._suspected if _is_named(gap, give_up)]
         self._suspected = [gap for gap in self._suspected if not _is_named(gap, give_up)]
 
@@ -234,21 +240,43 @@ class Comparison:
         return certain, suspected
 
     def _absent_data(self) -> t.Iterator[Gap]:
-        """The mounts whose data is on no node. A volume of a service without tasks may just not have been created yet."""
+        """The mounts whose data should exist, and is on no node."""
         items = collections.defaultdict(list)
         for item in self._swarm.items:
             for use in item.uses:
                 items[use.service, use.template].append(item)
         for service in self._swarm.services.values():
             for mount in service.mounts:
-                is_path = mount["Type"] == "bind"
-                if is_path and is_system_path(mount["Source"]):
+                if mount["Type"] == "bind" and is_system_path(mount["Source"]):
                     continue
-                slots: set[int | None] = {each.slot for each in service.facts.replicas}
-                for slot in slots or ([None] if is_path else []):
+                for slot in self._slots_with_data(service, mount):
                     own = items[service.name, mount["Source"]]
                     if not any(service.mount_names(mount, each.data, each.node, slot) for each in own):
                         yield self._absence(service, mount, slot)
+
+    def _slots_with_data(self, service: Service, mount: Json) -> t.Collection[int | None]:
+        """The slots for which a mount should have data, whatever the ledger says. None stands for any slot.
+
+        A volume is created with the first container, and may be pruned after a job. A path may be older than its service.
+        """
+        replicas, is_path = service.facts.replicas, mount["Type"] == "bind"
+        if replicas and not set(OVERRIDES).isdisjoint(service.spec["Labels"]):  # such as parked: it waits for its data
+            return {each.slot for each in replicas}
+        if is_path and not service.has_run:
+            return [] if self._is_ruled_out(service, mount) else [None]
+        if service.facts.activity.is_idle:
+            return []
+        return {each.slot for each in replicas if each.node_id}
+
+    def _is_ruled_out(self, service: Service, mount: Json) -> bool:
+        """Whether a bind mount that no node has reported cannot have any data of its service."""
+        if service.facts.activity is Activity.NEVER_STARTED:
+            return True
+        return all(
+            node.id in self._swarm.searched and "{{" not in service.data_of(mount, node, None).source
+            for node in self._swarm.eligible_nodes(service)
+            if node.state != "down"
+        )
 
     def _absence(self, service: Service, mount: Json, slot: int | None) -> Gap:
         data = service.data_of(mount, self._swarm.any_node, slot)
@@ -332,7 +360,7 @@ class Comparison:
                 entries[lineage] = KnownData(lineage, data.kind, data.source, node.id, node.hostname, claims, is_marked)
         given_up = {gap.key for gap in self._given_up}.union(self._ledger.given_up) & {gap.key for gap in self._absent}
         saved = {*self._ledger.images, *images} & self._swarm.services.keys()
-        return Ledger(list(entries.values()), sorted(saved), sorted(given_up))
+        return Ledger(list(entries.values()), sorted(saved), sorted(given_up), self._silent.bare)
 
     def _carried(self, known: KnownData) -> KnownData:
         if self._is_retired(known):

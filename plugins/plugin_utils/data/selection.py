@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.exclusion impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.groups import Group, NodeGroups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.network_storage import readers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import (
     Selector,
@@ -37,6 +38,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 
+_NEEDS_BIND_MOUNTS = "bind mounts need swarm_data_bind_mounts=true, or their path in swarm_data_select"
+
 
 class Selection:
     """The data of one swarm that labels and inventory select.
@@ -46,6 +49,7 @@ class Selection:
         excludes: The patterns of the paths that each copy leaves out, by the key of its item.
         notes: Where the backup deviates from the settings.
         failures: What is selected and cannot be backed up.
+        doubtful_nodes: The IDs of the silent nodes that may have selected data which no task uses. The ledger decides.
     """
 
     def __init__(self, swarm: SwarmData, site: SwarmOptions) -> None:
@@ -60,6 +64,8 @@ class Selection:
             for name, service in swarm.services.items()
         }
         self.notes = [each.note for name, each in self.settings.items() if each.note and self.is_service_selected(name)]
+        self.notes += map(_unprotected_note, self.unprotected_bind_mounts)
+        self.doubtful_nodes: list[str] = []
         self.failures = [*self._service_problems(), *self._unseen_nodes(), *self._private_data()]
         self.excludes: dict[tuple[str, LocalData], list[str]] = {}
         self.groups = self._groups()
@@ -134,7 +140,7 @@ class Selection:
         if not self._is_in_scope(item):
             return "not selected"
         if item.data.kind != "volume" and not self._site.swarm_data_bind_mounts:
-            return "bind mounts need swarm_data_bind_mounts=true, or their path in swarm_data_select"
+            return _NEEDS_BIND_MOUNTS
         return ""
 
     def selects_mount(self, service: Service, mount: Json, data: LocalData | None = None) -> bool:
@@ -151,6 +157,36 @@ class Selection:
     @functools.cached_property
     def wanted(self) -> list[DataItem]:
         return [item for item in self.swarm.items if not self.why_skipped(item)]
+
+    @property
+    def unprotected_bind_mounts(self) -> list[DataItem]:
+        """The paths that services write to, and that `all` leaves out."""
+        if not any(each.is_all for each in self.selectors):
+            return []
+        copied = {key: PathIndex((each.path, each) for each in own) for key, own in _by_node(self.wanted).items()}
+        found = []
+        for item in self.swarm.items:
+            if item.writers and self.why_skipped(item) == _NEEDS_BIND_MOUNTS:
+                near = copied[item.node.id].overlapping(item.path) if item.node.id in copied else []
+                if not any(f"{item.path}/".startswith(f"{each.path}/") for each in near):
+                    found.append(item)
+        return found
+
+    @property
+    def searches(self) -> dict[str, list[str]]:
+        """By host, the selected bind mounts that it may have, and to which no task and no earlier backup leads."""
+        located = {(use.service, use.template) for item in self.swarm.items for use in item.uses}
+        paths = collections.defaultdict(set)
+        for service in (each for each in self.swarm.services.values() if not each.has_run):
+            for mount in service.mounts:
+                is_unlocated = mount["Type"] == "bind" and (service.name, mount["Source"]) not in located
+                if not is_unlocated or not self.selects_mount(service, mount):
+                    continue
+                for node in self.swarm.eligible_nodes(service):
+                    path = service.data_of(mount, node, None).source
+                    if node.id in self.swarm.facts and "{{" not in path:
+                        paths[self.swarm.hosts[node.id]].add(path)
+        return {host: sorted(own) for host, own in paths.items()}
 
     @property
     def skipped(self) -> list[str]:
@@ -197,7 +233,7 @@ class Selection:
             elif name in owners and RESTORING in service.spec["Labels"]:
                 yield f"The data of service {name} may be half restored. Run quorate.swarm.restore_data again."
             unmatched = [word for word in settings.patterns if word not in matched[name]]
-            if unmatched and any(replica.node_id for replica in service.facts.replicas):
+            if unmatched and service.has_run:
                 yield f"The label {BACKUP} of service {name} names {', '.join(unmatched)}, which it does not mount."
 
     def _lacks_its_database(self, service: Service) -> bool:
@@ -218,8 +254,10 @@ class Selection:
                 continue
             own = ", ".join(str(item.data) for item in wanted[node_id])
             is_present = node_id in self.swarm.hosts or node.state == "ready"
-            if own or (is_open_ended and is_present):
-                yield f"Could not back up {own or 'the volumes'} of node {node.hostname}: {self.swarm.why_unseen(node_id)}."
+            if own:
+                yield f"Could not back up {own} of node {node.hostname}: {self.swarm.why_unseen(node_id)}."
+            elif is_open_ended and is_present:
+                self.doubtful_nodes.append(node_id)
             elif is_present:
                 self.notes.append(
                     f"{node.hostname} runs no selected service, and was left out: {self.swarm.why_unseen(node_id)}"
@@ -244,6 +282,14 @@ class Selection:
         self.notes += exclusion.notes
         self.failures += exclusion.failures
         return groups
+
+
+def _unprotected_note(item: DataItem) -> str:
+    writers = ", ".join(sorted({use.service for use in item.writers}))
+    return (
+        f"The {item}, to which {writers} can write, is not backed up. Set swarm_data_bind_mounts=true, or list the path "
+        "in swarm_data_select or swarm_disposable_volumes"
+    )
 
 
 def _by_node(items: t.Iterable[DataItem]) -> dict[str, list[DataItem]]:

@@ -46,6 +46,11 @@ class Service:
     def is_global(self) -> bool:
         return any(mode.startswith("Global") for mode in self.spec["Mode"])
 
+    @property
+    def has_run(self) -> bool:
+        """Whether Swarm remembers a task of it that has started. It forgets them when the service is scaled to 0."""
+        return any(replica.node_id for replica in self.facts.replicas)
+
     @functools.cached_property
     def mounts(self) -> list[Json]:
         """Its named volumes and bind mounts."""

@@ -14,9 +14,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import qualifies
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.storage_info import StorageInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, TaskData, locate_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import MountIndex, Service
@@ -70,6 +72,7 @@ class SwarmData:
     Attributes:
         hosts: The inventory host of each node that has one, by node ID.
         facts: What each node that has answered holds, by node ID.
+        searched: By the ID of each node that has looked for bind mounts without a task, those with content there.
     """
 
     def __init__(self, play: Play, swarm: Swarm) -> None:
@@ -90,6 +93,9 @@ class SwarmData:
         found = (Service(specs[facts.id], facts) for facts in view.data.services if facts.id in specs)
         self.services = {service.name: service for service in sorted(found, key=lambda service: service.name)}
         self.mounts = MountIndex(self.services.values())
+        searches = play.outcomes("searched", StorageInfo) if play.has_result("searched") else {}
+        results = {node_id: searches[host].value for node_id, host in self.hosts.items() if host in searches}
+        self.searched = {node_id: result.storage.paths for node_id, result in results.items() if result}
 
     def why_unseen(self, node_id: str) -> str:
         """Why nothing is known of the volumes of a node."""
@@ -112,6 +118,10 @@ class SwarmData:
         tasks = [task for service in self.services.values() for task in service.facts.tasks]
         hosts = {node_id: facts.storage for node_id, facts in self.facts.items() if facts.storage}
         return locate_data(dataclasses.replace(self.workloads, tasks=tasks), hosts, claims)
+
+    def eligible_nodes(self, service: Service) -> list[Node]:
+        """The nodes that meet the constraints of a service, whatever their state."""
+        return [place.node for place in self.workloads.places if qualifies(place, service.spec["TaskTemplate"])]
 
     @property
     def any_node(self) -> Node:
@@ -148,7 +158,8 @@ class SwarmData:
             yield self._with_remote(item)
         former = (data for data in lineages if self.mounts.naming(data, node))
         idle = (data for data in self._idle_paths if self.remote_of(node.id, data))
-        for data in sorted({*self.mounted[node.id], *former, *idle}):
+        found = (LocalData("bind mount", path) for path in self.searched.get(node.id, ()))
+        for data in sorted({*self.mounted[node.id], *former, *idle, *found}):
             if data.kind != "volume" and not storage.is_system_path(data.source):
                 item = self._item(node, data, "", facts.links.get(data.source, data.source))
                 yield self._with_remote(dataclasses.replace(item, lineage=lineages.get(data)))
@@ -156,7 +167,7 @@ class SwarmData:
     @functools.cached_property
     def _idle_paths(self) -> list[LocalData]:
         """The bind mounts of the services that have no task on any node."""
-        idle = (each for each in self.services.values() if not any(one.node_id for one in each.facts.replicas))
+        idle = (each for each in self.services.values() if not each.has_run)
         paths = {each.source_of(mount) for each in idle for mount in each.mounts if mount["Type"] == "bind"}
         return [LocalData("bind mount", path) for path in paths if "{{" not in path]
 

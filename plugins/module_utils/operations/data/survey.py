@@ -57,7 +57,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
 
 
 def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable[str]) -> list[VolumeInfo]:
-    """A volume of restore_files counts as data once a container mounts it, and still does after its first backup."""
+    """A restored or set-aside volume counts as data once a container mounts it, and still does after its first backup."""
     adopted = {mount.get("Name") for each in containers for mount in each.get("Mounts") or ()}.union(backed_up)
     users, shared = collections.defaultdict(list), shared_storage(engine)
     for container in filter(is_started, containers):
@@ -66,7 +66,7 @@ def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable
     found = []
     for volume in sorted(volumes_of(engine), key=lambda volume: volume["Name"]):
         purpose = (volume.get("Labels") or {}).get(OWN_VOLUME)
-        if purpose and not (purpose == "restored" and volume["Name"] in adopted):
+        if purpose and not (purpose in ("restored", "set-aside") and volume["Name"] in adopted):
             continue
         obstacle = obstacle_of(volume, shared)
         path = "" if obstacle else os.path.realpath(bound_path(volume.get("Options") or {}) or volume["Mountpoint"])

@@ -341,6 +341,10 @@ applications:
     local_tasks: {description: IDs of the tasks whose containers run on this host., type: list, elements: str}
     listening: {description: "The ports bound on all addresses, such as V(8080/tcp). Null for a remote engine.", type: list, elements: str}
     local_networks: {description: "The networks of this engine alone, each with C(name) and C(subnets).", type: list, elements: dict}
+    engine_started:
+      description: When the engine created its default bridge network, which it does at each start. Empty if unknown.
+      type: str
+      version_added: 1.2.0
     history: {description: "On a manager, all tasks, including those that have ended.", type: list, elements: dict}
     running: {description: "On a manager, the IDs of the tasks that count in RV(services[].running).", type: list, elements: str}
     on_probation: {description: Those of them that started less than 10 seconds ago., type: list, elements: str}

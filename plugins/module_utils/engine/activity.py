@@ -97,10 +97,10 @@ def _of_position(spec: Json, history: t.Sequence[Task]) -> Activity:
     has_succeeded = purpose is not Purpose.SERVER and last_outcome == "complete"
     if current.state == "running":
         return Activity.FAILING if is_crash_looping(current, history) and not has_succeeded else Activity.RUNNING
-    if current.desired == "ready" and is_restarted(spec, "complete") and not is_job(spec):
-        # Swarm may have forgotten the last run.
-        if has_succeeded or (purpose is Purpose.JOB and not last_outcome):
-            return Activity.RESTING
+    awaits_delay = current.desired == "ready" and is_restarted(spec, "complete") and not is_job(spec)
+    is_forgotten = purpose is Purpose.JOB and not last_outcome  # the task history may be switched off
+    if awaits_delay and (has_succeeded or is_forgotten):
+        return Activity.RESTING
     is_stuck = current.state in ("new", "pending") and (current.error or seconds_since(current.created) > _SCHEDULING)
     follows_a_crash = bool(_outcomes(history[1:2])) and not has_succeeded
     return Activity.FAILING if is_stuck or follows_a_crash else Activity.RUNNING

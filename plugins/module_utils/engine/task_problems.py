@@ -79,7 +79,8 @@ def _telling_task(tasks: t.Sequence[Task]) -> Task | None:
     is_stuck = seconds_since(newest.created) >= _PATIENCE.get(newest.state, _USUAL_PATIENCE)
     if older and _has_failed(older[0]) and not (is_stuck and newest.state == "new"):
         return older[0]
-    return newest if is_stuck and newest.desired not in REPLACED else None
+    awaits_delay = newest.state == newest.desired == "ready" and any(task.state == "complete" for task in older[:1])
+    return newest if is_stuck and newest.desired not in REPLACED and not awaits_delay else None
 
 
 def _has_failed(task: Task) -> bool:

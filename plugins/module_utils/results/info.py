@@ -199,6 +199,7 @@ class ApplicationsInfo:
     local_tasks: list[str]  #: IDs of the tasks whose containers run here
     listening: list[str] | None  #: such as 8080/tcp; None if unknown
     local_networks: list[LocalNetwork] = dataclasses.field(default_factory=list)
+    engine_started: str = ""  #: a time that changes with each start of the engine; empty if unknown
     history: list[Task] = dataclasses.field(default_factory=list)
     running: list[str] = dataclasses.field(default_factory=list)  #: task IDs
     on_probation: list[str] = dataclasses.field(default_factory=list)  #: IDs of running tasks that have just started

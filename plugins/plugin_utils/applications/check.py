@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, network, tasks
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.endings import Endings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
@@ -80,6 +81,9 @@ class Comparison:
     def judged(self, unproven: t.Collection[Task] = ()) -> list[Judged]:
         """Return every problem, failures first."""
         found = [*find_problems(self.now, unproven), *self._absent_services()]
+        if self.before:
+            known = {problem.key for problem in found}
+            found += [each for each in Endings(self.before, self.now).stopped_servers() if each.key not in known]
         return sorted(map(self._judge, found), key=lambda each: not each.fails)
 
     def fails_by_network(self) -> bool:
@@ -98,12 +102,12 @@ class Comparison:
         ]
 
     def _depends_on(self, service: str) -> bool:
-        if self._excuse(tasks.BELOW_REPLICAS, service):
+        if self._excuse(tasks.BELOW_REPLICAS, service, service) or service in self._jobs:
             return False
         return self._is_required(tasks.BELOW_REPLICAS, service) or bool(self._running_before.get(service))
 
     def _judge(self, problem: Problem) -> Judged:
-        excuse = self._excuse(problem.kind, problem.service)
+        excuse = self._excuse(problem.kind, problem.subject, problem.service)
         if excuse or problem.severity == "info":
             return Judged(problem, False, excuse)
         if problem.kind not in network.OF_THE_HOST and self._is_required(problem.kind, problem.service):
@@ -126,17 +130,19 @@ class Comparison:
         infos = before.play.host_infos(self.expected.before)
         return all(host in infos and infos[host].facts.applications for host in problem.hosts)
 
-    def _excuse(self, kind: str, service: str) -> str:
+    def _excuse(self, kind: str, subject: str, service: str) -> str:
         site: SwarmOptions = self.now.play.shared
-        if kind in site.swarm_accepted_findings:
+        if self.now.accepted.covers(kind, subject):
             return "listed in swarm_accepted_findings"
         if kind in _LEFT_DATA and site.swarm_allow_empty_volumes:
             return "swarm_allow_empty_volumes is set"
         if service in self._parked and not self._running_before.get(service):
             return "parked"
-        # A server that a restart has ended may exit with status 0 too.
-        if kind == tasks.BELOW_REPLICAS and service in self._completed and not self._running_before.get(service):
-            return "its tasks have completed, and its restart policy starts no others"
+        if kind == tasks.BELOW_REPLICAS and service not in self.expected.services:
+            if service in self._jobs:
+                return "it is a job"
+            if self.before and Endings(self.before, self.now).has_crashed_again(self._ids.get(service, "")):
+                return "it also crashed shortly before this run"
         return self.expected.excused_kinds.get(kind) or self.expected.excused_services.get(service, "")
 
     def _is_required(self, kind: str, service: str) -> bool:
@@ -158,6 +164,8 @@ class Comparison:
             elif name in restoring:
                 remedy = FINISH_MOVE if name in moving else FINISH_RESTORE
                 yield Problem(SERVICE_STOPPED, name, "the service is stopped", remedy, service=name)
+            elif name in self._jobs:
+                continue
             elif service.mode == "replicated" and service.desired == 0 and not self.expected.may_have_no_replicas:
                 remedy = f"Once its data is in place, run: docker service scale {shlex.quote(name)}=REPLICAS"
                 yield Problem(SERVICE_STOPPED, name, "the service is scaled to 0", remedy, service=name)
@@ -173,8 +181,18 @@ class Comparison:
         return {service.name: service.running or 0 for service in services or () if not service.is_job}
 
     @functools.cached_property
-    def _completed(self) -> set[str]:
-        return tasks.completed_services(self.now)
+    def _ids(self) -> dict[str, str]:
+        return {spec["Name"]: service_id for service_id, spec in self.now.specs.items()}
+
+    @functools.cached_property
+    def _jobs(self) -> set[str]:
+        """The names of the jobs. What counted as a server before the operation has not become a job by ending."""
+        names = set()
+        for name, service_id in self._ids.items():
+            seen = self.before if self.before and service_id in self.before.specs else self.now
+            if service_id in seen.workloads.jobs:
+                names.add(name)
+        return names
 
     @functools.cached_property
     def _parked(self) -> set[str]:

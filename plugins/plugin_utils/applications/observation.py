@@ -8,11 +8,14 @@ from __future__ import annotations
 import dataclasses
 import functools
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_service
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ApplicationsInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import TaskData, locate_data
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
@@ -50,6 +53,21 @@ class Observation:
     def history(self) -> list[Task]:
         """All tasks that the managers remember, including those that have ended."""
         return self.applications.history if self.applications else []
+
+    @functools.cached_property
+    def histories(self) -> dict[str, list[Task]]:
+        """The same by service ID."""
+        return by_service(self.history)
+
+    @functools.cached_property
+    def specs(self) -> dict[str, Json]:
+        """By service ID."""
+        return {service["ID"]: service["Spec"] for service in self.workloads.services}
+
+    @functools.cached_property
+    def accepted(self) -> AcceptedFindings:
+        names = ((self.hosts.get(node.id), node.hostname, node.id) for node in self.nodes)
+        return AcceptedFindings(self.play.shared.swarm_accepted_findings, names)
 
     @functools.cached_property
     def storage(self) -> dict[str, HostStorage]:

@@ -6,10 +6,18 @@
 from __future__ import annotations
 
 import collections
+import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import (
+    Activity,
+    activity_of,
+    idle_count,
+    runs_to_completion,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import completed_count
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import JOB
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_position
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import task_causes
@@ -18,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem
 
 BELOW_REPLICAS = "service_below_replicas"
 PORT_CLOSED = "published_port_closed"
+ENDED_CLEANLY = "its task exited with status 0, and its restart policy starts no other"
 #: The protocols whose sockets swarm_info lists.
 _LISTED_PROTOCOLS = ("tcp", "udp")
 
@@ -72,18 +81,13 @@ def on_probation(seen: Observation) -> list[Task]:
     return [task for task in seen.history if task.id in new]
 
 
-def completed_services(seen: Observation) -> set[str]:
-    """Name the services that lack only tasks which exited with status 0, and which their restart policy leaves ended."""
-    history = collections.defaultdict(list)
-    for task in seen.history:
-        history[task.service_id].append(task)
-    specs = {service["ID"]: service["Spec"] for service in seen.workloads.services}
-    names = set()
-    for service in seen.swarm.view.facts.services or ():
-        missing = (service.desired or 0) - (service.running or 0)
-        if missing > 0 and service.id in specs and completed_count(specs[service.id], history[service.id]) >= missing:
-            names.add(service.name)
-    return names
+def job_or_server_advice(name: str) -> str:
+    """The remedy for a service whose task has exited with status 0, and is not restarted."""
+    quoted = shlex.quote(name)
+    return (
+        f"If it is a server, check that it is pinned to any local data, and start it: docker service update --force {quoted}. "
+        f"If it is a job, say so: docker service update --detach --label-add {JOB}=true {quoted}"
+    )
 
 
 def _missing_tasks(seen: Observation, unproven: t.Collection[Task]) -> t.Iterator[Problem]:
@@ -93,22 +97,44 @@ def _missing_tasks(seen: Observation, unproven: t.Collection[Task]) -> t.Iterato
     discounted = collections.Counter(task.service_id for task in (*ended_unnoticed(seen), *unproven))
     for service in seen.swarm.view.facts.services or ():
         running = (service.running or 0) - discounted[service.id]
-        if not service.is_job and running < (service.desired or 0):
-            yield _below_replicas(seen, service, running, causes[service.id])
+        if missing := _missing_count(seen, service, running, has_cause=bool(causes[service.id])):
+            yield _below_replicas(seen, service, running, missing, causes[service.id])
 
 
-def _below_replicas(seen: Observation, service: ServiceInfo, running: int, causes: list[TaskProblem]) -> Problem:
-    message = f"{running} of {service.desired} tasks are running"
+def _missing_count(seen: Observation, service: ServiceInfo, running: int, *, has_cause: bool) -> int:
+    """How many tasks of a service should run and do not."""
+    missing = 0 if service.is_job else max(0, (service.desired or 0) - running)
+    if service.is_job or service.id not in seen.specs:
+        return missing
+    spec, history = seen.specs[service.id], seen.histories[service.id]
+    activity = activity_of(spec, history)
+    if service.mode == "global" and not service.desired:
+        # Swarm no longer counts a global task that it will not restart.
+        return int(activity is Activity.FAILING)
+    is_starting = activity is Activity.NEVER_STARTED and not has_cause
+    if (activity is Activity.RUNNING or is_starting) and runs_to_completion(spec, history):
+        return 0
+    return max(0, missing - idle_count(spec, history))
+
+
+def _below_replicas(
+    seen: Observation, service: ServiceInfo, running: int, missing: int, causes: list[TaskProblem]
+) -> Problem:
+    message = f"{running} of {service.desired or missing} tasks are running"
+    remedy = task_causes.remedy(seen, service, next(iter(causes), None))
     if causes:
         message += f"; {task_causes.describe(seen, causes)}"
+    elif any(history[0].state == "complete" for history in by_position(seen.histories[service.id])):
+        message += f"; {ENDED_CLEANLY}"
+        remedy = job_or_server_advice(service.name)
     return Problem(
         BELOW_REPLICAS,
         service.name,
         message,
-        task_causes.remedy(seen, service, next(iter(causes), None)),
+        remedy,
         severity="warning" if running else "error",
         service=service.name,
-        broken=(service.desired or 0) - running,
+        broken=missing,
         working=running,
     )
 

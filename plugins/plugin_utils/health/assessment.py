@@ -38,6 +38,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
     Findings,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import Member, NewestArchive, SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_summary
@@ -67,6 +68,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     network.check_host_networking,
     services.check_tasks,
     services.check_stuck_tasks,
+    services.check_unclear_jobs,
     services.check_left_data,
     services.check_local_data,
     moves.check_unfinished_move,
@@ -86,9 +88,12 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
 
 
 def assess(context: Context) -> SwarmHealth:
-    swarm, cluster, findings = context.swarm, context.cluster, _run_checks(context)
+    swarm, cluster = context.swarm, context.cluster
     newest = newest_archive(context.archives, context.play.now)
     member_ids = {*context.hosts, *(node.id for node in context.nodes if node.manager)}
+    members = [_member(context, node_id) for node_id in sorted(member_ids)]
+    found = (finding for check in CHECKS for finding in check(context))
+    findings = _reported(context.play, swarm.cluster_id, members, found)
     return SwarmHealth(
         cluster_id=swarm.cluster_id,
         host=swarm.host,
@@ -102,7 +107,7 @@ def assess(context: Context) -> SwarmHealth:
         root_ca_expires=cluster.root_ca_expires if cluster else None,
         reaches_back_to=reaches_back_to(context.archives, context.play.now),
         newest_archive=NewestArchive(newest.path, newest.size, created_at(newest)) if newest else None,
-        members=[_member(context, node_id) for node_id in sorted(member_ids)],
+        members=members,
         nodes=context.nodes,
         services=swarm.view.facts.services or [],
         services_below=sum(finding.id == "service_below_replicas" for finding in findings),
@@ -117,24 +122,21 @@ def with_findings(
 ) -> SwarmHealth:
     """Add the findings of a later check, and drop those that it has outdated."""
     earlier = [finding for finding in swarm.findings if finding not in without]
-    findings = _reported(play, swarm.cluster_id, [*earlier, *more])
+    findings = _reported(play, swarm.cluster_id, swarm.members, [*earlier, *more])
     summary = swarm.summary.replace(f": {_count_findings(swarm.findings)};", f": {_count_findings(findings)};", 1)
     return dataclasses.replace(
         swarm, findings=findings, worst=findings[0].severity if findings else None, summary=summary
     )
 
 
-def _run_checks(context: Context) -> list[Finding]:
-    return _reported(context.play, context.swarm.cluster_id, (each for check in CHECKS for each in check(context)))
-
-
-def _reported(play: Play, cluster_id: str, found: t.Iterable[Finding]) -> list[Finding]:
+def _reported(play: Play, cluster_id: str, members: t.Iterable[Member], found: t.Iterable[Finding]) -> list[Finding]:
     """Return the findings that the site has not accepted, most severe first."""
-    accepted = set(play.shared.swarm_accepted_findings).difference(UNCERTAIN_STATE)
+    names = ((member.host, member.hostname, member.node_id) for member in members)
+    accepted = AcceptedFindings(play.shared.swarm_accepted_findings, names)
     findings = [
         dataclasses.replace(finding, object=finding.object or cluster_id)
         for finding in found
-        if finding.id not in accepted
+        if finding.id in UNCERTAIN_STATE or not accepted.covers(finding.id, finding.object)
     ]
     return sorted(findings, key=lambda finding: SEVERITIES.index(finding.severity))
 

@@ -12,6 +12,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of, kind_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
@@ -43,7 +44,8 @@ def _manager_address(play: Play, host: str) -> tuple[str, str]:
         return "", ""  # the bootstrap planner reports these for all hosts
     if not given:
         return "", "its manager address is unknown; set swarm_advertise_address"
-    if kind not in ("permanent", "nat") and "address_dynamic" not in play.shared.swarm_accepted_findings:
+    accepted = AcceptedFindings(play.shared.swarm_accepted_findings, [(host, info.hostname)])
+    if kind not in ("permanent", "nat") and not accepted.covers("address_dynamic", host):
         return "", (
             f"its address {address} is {kind}, but a manager's address must never change; make it static, or "
             "add address_dynamic to swarm_accepted_findings if the lease is reserved"

@@ -13,11 +13,13 @@ import time
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import idle_count
 from ...engine.client import Engine
 from ...engine.model import Node, Task, subnets_of
 from ...engine.placement import REPLACED
 from ...engine.running_tasks import (
     PROBATION,
+    by_service,
     completed_count,
     desired_count,
     is_on_probation,
@@ -62,11 +64,14 @@ def application_facts(host: Host, services: Services | None, *, is_worker: bool 
     """Describe what runs on this host and, given the services that a manager knows, in the swarm."""
     started = [each for each in host.engine.containers() if each["State"] in ("running", "paused")]
     labels = [each.get("Labels") or {} for each in started]
+    networks = _local_networks(host.engine) if services or is_worker else []
     own = ApplicationsInfo(
         storage=read_storage(host),
         local_tasks=sorted(each[_TASK_ID] for each in labels if _TASK_ID in each),
         listening=listening_ports() if host.engine.base_url.startswith("unix:") else None,
-        local_networks=_local_networks(host.engine) if services or is_worker else [],
+        local_networks=[LocalNetwork(network["Name"], subnets_of(network)) for network in networks],
+        # The engine creates this network anew at each start. Only live-restore would keep it, and Swarm forbids that.
+        engine_started=next((each.get("Created") or "" for each in networks if each["Name"] == "bridge"), ""),
     )
     if services is None:
         return own
@@ -80,11 +85,10 @@ def application_facts(host: Host, services: Services | None, *, is_worker: bool 
     )
 
 
-def _local_networks(engine: Engine) -> list[LocalNetwork]:
+def _local_networks(engine: Engine) -> list[Json]:
     """A manager without a leader would let this request hang."""
     listed = engine.call("GET", "/networks", attempted="list the networks of this host")
-    networks = [network for network in listed if network.get("Scope") == "local"]
-    return [LocalNetwork(network["Name"], subnets_of(network)) for network in networks]
+    return [network for network in listed if network.get("Scope") == "local"]
 
 
 def _published_ports(service: Json) -> list[PublishedPort]:
@@ -111,9 +115,10 @@ def await_services(engine: Engine, service_ids: t.Collection[str], ended: t.Coll
         steady = [task for task in services.running if task.id not in ended and not is_on_probation(task)]
         counts = collections.Counter(task.service_id for task in steady)
         awaited = [service for service in services.listed if service["ID"] in service_ids]
+        histories = by_service(services.tasks)
         for service in awaited:
-            history = (task for task in services.tasks if task.service_id == service["ID"])
-            counts[service["ID"]] += completed_count(service["Spec"], history)
+            spec, history = service["Spec"], histories[service["ID"]]
+            counts[service["ID"]] += max(idle_count(spec, history), completed_count(spec, history))
         if time.monotonic() - started >= _UNSCHEDULABLE:
             counts.update(task.service_id for task in services.tasks if _is_unschedulable(task))
         return all(counts[each["ID"]] >= desired_count(each) for each in awaited)

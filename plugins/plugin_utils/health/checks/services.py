@@ -9,6 +9,16 @@ import collections
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import is_job
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import (
+    JOB,
+    Purpose,
+    has_invalid_label,
+    purpose_of,
+    restart_condition,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Effect, unpinned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, task_causes, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
@@ -40,6 +50,26 @@ def check_tasks(context: Context) -> Findings:
     yield from _findings(tasks.problems(context))
 
 
+def check_unclear_jobs(context: Context) -> Findings:
+    """Services that pass for finished jobs, but may be servers: they restart on failure, and keep data for themselves."""
+    workloads = context.workloads
+    data_of = {each["ID"]: set(local_data(each["Spec"], workloads.policy)) for each in workloads.services}
+    users = collections.Counter(each for own in data_of.values() for each in own)
+    for service in workloads.services:
+        spec, name = service["Spec"], service["Spec"]["Name"]
+        if has_invalid_label(spec):
+            what = f"its label {JOB} is neither true nor false, and is ignored"
+            yield Finding("service_purpose_unclear", "warning", what, name, remedy="Correct or remove the label")
+        elif (
+            purpose_of(spec) is Purpose.UNCLEAR
+            and restart_condition(spec) != "none"
+            and workloads.activity(service) is Activity.FINISHED
+            and any(users[each] == 1 for each in data_of[service["ID"]])
+        ):
+            what = f"{tasks.ENDED_CLEANLY}. It has data of its own, so it may be a server that is down"
+            yield Finding("service_purpose_unclear", "warning", what, name, remedy=tasks.job_or_server_advice(name))
+
+
 def check_left_data(context: Context) -> Findings:
     yield from _findings(data.problems(context))
 
@@ -52,7 +82,9 @@ def _findings(problems: t.Iterable[Problem]) -> Findings:
 def check_local_data(context: Context) -> Findings:
     by_service = collections.defaultdict(list)
     for effect in unpinned(context.workloads):
-        by_service[effect.service_id].append(effect)
+        # The next run of a job may be anywhere. A job in Swarm's job mode would repeat its interrupted run there.
+        if effect.service_id not in context.workloads.jobs or is_job(context.specs[effect.service_id]):
+            by_service[effect.service_id].append(effect)
     for service_id, effects in sorted(by_service.items(), key=lambda item: item[1][0].service):
         service = DataService.of(context, service_id)
         in_use = "; ".join(f"{', '.join(map(str, effect.data))} on {effect.node}" for effect in effects)

@@ -82,6 +82,7 @@ def ended(condition: str, state: str, desired: int = 1) -> Results:
     results = swarm(0, desired)
     manager = results["n0"]
     manager["workloads"]["services"][1]["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": condition}
+    manager["workloads"]["services"][1]["Spec"]["Purpose"] = "server" if condition == "any" else "unclear"
     del manager["workloads"]["tasks"][1], manager["applications"]["running"][1]
     manager["applications"]["history"][1].update(state=state, desired="shutdown")
     return results
@@ -98,11 +99,51 @@ def ended(condition: str, state: str, desired: int = 1) -> Results:
     ],
 )
 def test_a_one_shot_service_that_has_completed_does_not_fail_the_run(after: Results, fails: bool) -> None:
-    assert verdict({}, after, services=["s1"]) == {BELOW: fails}
+    assert verdict({}, after, services=["s1"]) == ({BELOW: True} if fails else {})
 
 
 def test_a_service_that_ran_before_must_not_end_even_with_exit_status_0() -> None:
     assert verdict(swarm(), ended("on-failure", "complete")) == {BELOW: True}
+
+
+def with_engine(results: Results, started: str) -> Results:
+    results["n1"]["applications"]["engine_started"] = started
+    return results
+
+
+@pytest.mark.parametrize(("started", "expected"), [("Monday", {}), ("Tuesday", {BELOW: True})])
+def test_a_task_may_complete_during_a_run_unless_its_engine_stops(started: str, expected: dict[str, bool]) -> None:
+    assert verdict(with_engine(swarm(), "Monday"), with_engine(ended("none", "complete"), started)) == expected
+
+
+def test_a_job_that_fails_during_a_run_is_only_named() -> None:
+    before = swarm()
+    before["n0"]["workloads"]["jobs"] = ["id-s1"]
+    assert verdict(before, ended("none", "failed")) == {BELOW: False}
+
+
+@pytest.mark.parametrize(
+    ("earlier", "end", "started", "fails"),
+    [
+        ("failed", "failed", "Monday", False),
+        ("shutdown", "failed", "Monday", True),
+        ("failed", "shutdown", "Monday", True),
+        ("failed", "failed", "Tuesday", True),
+    ],
+    ids=["crashes again", "first crash", "evicted", "engine restarted"],
+)
+def test_a_service_that_keeps_crashing_does_not_fail_the_run(earlier: str, end: str, started: str, fails: bool) -> None:
+    before, after = with_engine(swarm(), "Monday"), with_engine(ended("any", end), started)
+    history = before["n0"]["applications"]["history"]
+    history.append({**history[1], "id": "old", "state": earlier, "desired": "shutdown"})
+    after["n0"]["applications"]["history"][1].update(created="2026-02-01T00:00:00Z", since="2026-02-01T00:01:00Z")
+    assert verdict(before, after) == {BELOW: fails}
+
+
+@pytest.mark.parametrize(("name", "fails"), [("s1", False), ("s0", True)])
+def test_a_problem_can_be_accepted_for_one_service(name: str, fails: bool) -> None:
+    play = play_of(swarm(), swarm(0), swarm_accepted_findings=[f"{BELOW}:{name}"])
+    assert bool(phases.decide(play, Expected(), may_wait=False).failures) is fails
 
 
 def test_a_requested_service_must_exist_and_have_replicas() -> None:

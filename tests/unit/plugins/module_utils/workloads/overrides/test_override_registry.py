@@ -187,6 +187,7 @@ def test_a_drains_constraint_can_be_undone_after_its_node_was_replaced():
 OTHER_NAMES = {
     "backup": "set by the user; also a playbook",
     "disposable": "set by the user",
+    "job": "set by the user",
     "backup_data": "playbook",
     "internal.preflight": "playbook",
     "summary": "callback",

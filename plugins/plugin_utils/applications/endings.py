@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Why the tasks that ran before an operation have ended, where their history alone does not show it. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task, seconds_since
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import Purpose, purpose_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_position
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import tasks
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
+
+#: Seconds within which a second crash of a slot shows that the service was failing anyway.
+_RELAPSE = 600
+
+
+@dataclasses.dataclass(frozen=True)
+class Endings:
+    before: Observation
+    now: Observation
+
+    def stopped_servers(self) -> t.Iterator[Problem]:
+        """The services that only look like finished jobs: they exited with status 0 when their engine stopped."""
+        for service_id, spec in self.now.specs.items():
+            if purpose_of(spec) is not Purpose.UNCLEAR or service_id in self.before.workloads.jobs:
+                continue
+            current = {history[0].id for history in by_position(self.now.histories[service_id])}
+            completed = [task for task in self._ended(service_id) if task.state == "complete" and task.id in current]
+            if not all(self._has_kept_running(task.node_id) for task in completed):
+                name, message = spec["Name"], f"{tasks.ENDED_CLEANLY}. It may have been stopped with its engine"
+                yield Problem(tasks.BELOW_REPLICAS, name, message, tasks.job_or_server_advice(name), service=name)
+
+    def has_crashed_again(self, service_id: str) -> bool:
+        """Whether the first inspection merely saw a service between two of its crashes."""
+        after_crash = set()
+        for current, *older in by_position(self.before.histories[service_id]):
+            if older and older[0].state == "failed":
+                after_crash.add(current.id)
+        ended = self._ended(service_id)
+        return bool(ended) and all(task.id in after_crash and self._has_crashed_soon(task) for task in ended)
+
+    def _has_crashed_soon(self, task: Task) -> bool:
+        lifetime = seconds_since(task.created) - seconds_since(task.since)
+        return task.state == "failed" and lifetime < _RELAPSE and self._has_kept_running(task.node_id)
+
+    def _ended(self, service_id: str) -> list[Task]:
+        """The tasks that ran before and no longer do. For one that Swarm has forgotten, the oldest of its successors."""
+        slots = {history[0].position: history for history in by_position(self.now.histories[service_id])}
+        ended = []
+        for earlier in self.before.histories[service_id]:
+            history = slots.get(earlier.position)
+            if history and earlier.state == earlier.desired == "running":
+                task = next((each for each in history if each.id == earlier.id), history[-1])
+                if (task.state, task.desired) != ("running", "running"):
+                    ended.append(dataclasses.replace(task, id=earlier.id))
+        return ended
+
+    def _has_kept_running(self, node_id: str) -> bool:
+        """Whether the engine of a node is known to have run all the time. No run stops a host that it does not have."""
+        if node_id not in self.before.hosts and node_id in self.now.workloads.nodes:
+            return True
+        started = _engine_start(self.before, node_id)
+        return bool(started) and started == _engine_start(self.now, node_id)
+
+
+def _engine_start(seen: Observation, node_id: str) -> str:
+    info = seen.swarm.infos.get(seen.hosts.get(node_id, ""))
+    return info.facts.applications.engine_started if info and info.facts.applications else ""

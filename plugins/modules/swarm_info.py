@@ -143,6 +143,11 @@ engine:
     api_version: {description: The newest API version that it supports., type: str}
     root_dir: {description: Data root directory., type: str}
     hostname: {description: Host name., type: str}
+    unused_image_store:
+      description: V(classic) or V(containerd).
+      returned: if that image store has images, and the engine uses the other one
+      type: str
+      version_added: 1.2.0
     active_units:
       description:
         - While the engine does not respond, the active systemd units that run it or can start it, such as

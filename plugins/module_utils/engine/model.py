@@ -35,6 +35,7 @@ class LocalState:
     hostname: str
     engine_version: str
     root_dir: str
+    uses_containerd_store: bool = False
 
     @classmethod
     def from_info(cls, info: Json) -> LocalState:
@@ -54,6 +55,7 @@ class LocalState:
             ),
             hostname=info.get("Name") or "",
             engine_version=info.get("ServerVersion") or "",
+            uses_containerd_store="containerd" in dict(info.get("DriverStatus") or ()).get("driver-type", ""),
             root_dir=info.get("DockerRootDir") or "",
         )
 

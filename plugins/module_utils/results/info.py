@@ -58,6 +58,7 @@ class EngineInfo:
     root_dir: str | None = None
     hostname: str | None = None
     active_units: list[str] = dataclasses.field(default_factory=list)  #: only while it is down
+    unused_image_store: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: one that has images
 
 
 @dataclasses.dataclass(frozen=True)

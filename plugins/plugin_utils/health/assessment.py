@@ -114,6 +114,11 @@ def assess(context: Context) -> SwarmHealth:
         profile=context.profile,
         archives=[archive for archive in context.archives if archive.manifest],
         unlock_keys=(context.key.escrow or []) if context.key else [],
+        idle_services={
+            service["Spec"]["Name"]: activity.value
+            for service in context.workloads.services
+            if (activity := context.workloads.activity(service)).is_idle
+        },
     )
 
 

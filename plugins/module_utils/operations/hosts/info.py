@@ -14,7 +14,9 @@ import dataclasses
 import re
 import time
 import typing as t
+from pathlib import Path
 
+from ...data.image_store import unused_store
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.host_storage import HostStorage
@@ -156,6 +158,7 @@ def engine_facts(host: Host, local: LocalState | None) -> EngineInfo:
         api_version=attempt(host, lambda: host.engine.version().get("ApiVersion")),
         root_dir=local.root_dir,
         hostname=local.hostname,
+        unused_image_store=unused_store(Path(local.root_dir), uses_containerd=local.uses_containerd_store),
     )
 
 

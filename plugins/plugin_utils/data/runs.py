@@ -15,6 +15,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lock import Holder
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overlaps import Ongoing, Operation, is_refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 
 
@@ -39,8 +40,8 @@ def this_run(operation: str, infos: HostInfos) -> Run:
 def overlap(run: Run, infos: HostInfos, attempted: str) -> Refused | None:
     """The refusal if another run has a data lock on these hosts. Two backups take turns on each host instead."""
     for host, holder in _holders(infos).items():
-        is_exclusive = not {"restore_data", "move_data"}.isdisjoint((run.operation, holder.operation))
-        if holder.id not in (run.id, *run.replaces) and is_exclusive:
+        ongoing = Ongoing.REPLACING if holder.operation in ("restore_data", "move_data") else Ongoing.READING
+        if holder.id not in (run.id, *run.replaces) and is_refused(Operation(run.operation), ongoing):
             return holder.refusal(attempted, host)
     return None
 

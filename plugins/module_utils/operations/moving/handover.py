@@ -25,7 +25,6 @@ from ...results.data_move import HandoverResult
 from ...workloads.data_location import data_label
 from ...workloads.move_record import (
     DISCARD_WRITES,
-    FINISH_MOVE,
     HOME,
     MOVE,
     Move,
@@ -37,6 +36,8 @@ from ...workloads.move_record import (
 from ...workloads.move_tasks import activity_for_move, find_strays, may_have_written_to_target, writers
 from ...workloads.node_constraints import is_pin
 from ...workloads.node_rules import changed_spec
+from ...workloads.other_runs import require_in_service, require_no_move
+from ...workloads.overlaps import Operation
 from ...workloads.overrides.hold_label import HOLD
 from ...workloads.overrides.registry import original_spec, overrides_of
 from ...workloads.overrides.restoring_label import restored_point
@@ -77,7 +78,7 @@ def _require_turn(state: str, planned: Move, recorded: Move | None) -> None:
     """Refuse a step whose plan another run, or the module of a killed one, has outdated."""
     attempted = f"move {planned.names}"
     if recorded and recorded.id != planned.id:
-        raise Refused(attempted, f"the move of {recorded.names} has not finished", FINISH_MOVE)
+        require_no_move(Operation.MOVE_DATA, attempted, recorded)
     if recorded is None:
         is_due = state == "forgotten" or (state == "recorded" and planned.phase is Phase.COPYING)
     elif state == "recorded":
@@ -281,7 +282,11 @@ class _Handover:
         for service in self._move.services:
             if change := self._change_of(service):
                 raise Refused(f"move service {service.name}", f"{change} since the plan was made", _PLAN_AGAIN)
-        services.require_no_maintenance(self._host, map(self._step, self._services), self._engine.nodes())
+        needed = {
+            self._engine.local_state().node_id,
+            *(key for each in self._services for key in self._step(each)["nodes"]),
+        }
+        require_in_service(Operation.MOVE_DATA, "stop the services", self._engine.nodes(), needed)
 
     def _change_of(self, service: MovedService) -> str:
         if service.id not in self._specs:

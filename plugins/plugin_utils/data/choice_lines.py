@@ -48,10 +48,11 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
         for each in chosen.passed_over
         if each.instead in by_lineage
     ]
+    other = ", or take the newest good copy with -e swarm_recovery_point=latest" if chosen.is_exact else ""
     for copy in (each for each in copies if each.suspect):
         lines.append(
             f"WARNING: the copy of {point.describe(copy)} in {_version(play, copy, copy.point or point.id)} is SUSPECT: "
-            f"{copy.suspect}. Check the restored data"
+            f"{copy.suspect}. Check the restored data{other}"
         )
     for group in chosen.apart:
         names = [point.describe(by_lineage[each]) for each in group if each in by_lineage]

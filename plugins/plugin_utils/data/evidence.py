@@ -13,6 +13,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.history import History, Wanted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
@@ -107,10 +108,12 @@ def status(catalog: Catalog, cluster_ids: t.Sequence[str]) -> BackupStatus:
     with concurrent.futures.ThreadPoolExecutor(1) as pool:  # each start of restic spends half a second on its password
         records = pool.map(lambda cluster_id: _verified(store, cluster_id), cluster_ids)
         listed = catalog.listed()
-        swarms = {}
+        swarms, damage = {}, DamageCheck(repository).recorded().describe(repository)
         for cluster_id, (verified, problem) in zip(cluster_ids, records):
             own = [each for each in listed if each.cluster_id == cluster_id]
-            swarms[cluster_id] = dataclasses.replace(_backups(catalog, own, verified), record_problem=problem)
+            swarms[cluster_id] = dataclasses.replace(
+                _backups(catalog, own, verified), record_problem=problem, damage=damage
+            )
     return BackupStatus(swarms)
 
 

@@ -163,12 +163,6 @@ def read_chosen(
     return history.best_with_archive(archive_directory, failed)
 
 
-def read_wanted(
-    catalog: Catalog, chosen: ListedPoint, listed: t.Iterable[ListedPoint], wanted: t.Any, *, with_retired: bool = False
-) -> Point:
-    return History(catalog, chosen, listed, Wanted(wanted, with_retired=with_retired)).best().point
-
-
 def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint], problems: list[str]) -> t.Iterator[Point]:
     for each in listed:
         try:

@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import serial_of, tag_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
 
@@ -34,7 +34,7 @@ class VerificationStore:
 
     def _snapshots_of(self, cluster_id: str) -> list[dict[str, t.Any]]:
         """Oldest first. They are numbered, because the clocks of controllers may differ."""
-        return sorted((each for each in self._snapshots if tag_value(each, "swarm") == cluster_id), key=_serial)
+        return sorted((each for each in self._snapshots if tag_value(each, "swarm") == cluster_id), key=serial_of)
 
     def read(self, cluster_id: str) -> VerificationRecord:
         own = self._snapshots_of(cluster_id)
@@ -53,14 +53,9 @@ class VerificationStore:
         if points is not None:
             record = record.within(points)
         older = self._snapshots_of(new.cluster_id)
-        tags = [TAG, f"swarm={new.cluster_id}", f"serial={max(map(_serial, older), default=0) + 1}"]
+        tags = [TAG, f"swarm={new.cluster_id}", f"serial={max(map(serial_of, older), default=0) + 1}"]
         (directory / _FILE).write_text(json.dumps(encode(record), indent=1), encoding="utf-8")
         self._restic.run(["backup", "--quiet", "--force", "--tag", ",".join(tags), "--", _FILE], directory=directory)
         if older:
             with contextlib.suppress(SwarmError):  # append-only, or locked. Only the newest record is ever read
                 self._restic.forget([each["id"] for each in older], prune=False, wait=False)
-
-
-def _serial(snapshot: t.Mapping[str, t.Any]) -> int:
-    text = tag_value(snapshot, "serial")
-    return int(text) if text.isdecimal() else 0

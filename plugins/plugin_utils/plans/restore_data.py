@@ -18,17 +18,24 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
     ApplicationsPlan,
+    Statistics,
     add_application_check,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.image_restore import (
+    ImageRestore,
+    current_image,
+    parse_request,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.kept_choice import KeptChoice, kept_points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ATTEMPTED, LiveRestore, ServiceStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps, Target
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.unfinished_restore import (
@@ -57,6 +64,9 @@ class Request(Plan):
     manager: str
     cluster_id: str
     run: Run
+    resumed: dict[str, str] = dataclasses.field(
+        default_factory=dict
+    )  #: the points of an unfinished restore, by lineage
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -65,7 +75,7 @@ class Restarted(Plan):
 
     point: str
     services: list[ServiceStep]
-    names: list[str]  #: of these services
+    names: list[str]  #: of those among them that have to work afterwards
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -95,18 +105,26 @@ class RestoreDataStats:
     set_aside: dict[str, list[str]]  #: the volumes and paths with the previous data, by host
 
 
-def _selectors(options: RestoreDataOptions) -> list[Selector]:
-    selectors = Selector.parse(options.restore_data, "restore_data")
-    if not selectors:
-        raise Refused(ATTEMPTED, "no data is named", "Add -e restore_data=service/NAME, stack/NAME or volume/NAME")
-    return selectors
+@dataclasses.dataclass(frozen=True)
+class _Published:
+    data: dict[str, Statistics] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
+class _Checked:
+    """The statistics in the result of the check of the applications."""
+
+    ansible_stats: _Published = dataclasses.field(default_factory=_Published)
 
 
 @PLANNER.phase(required=["__restore_data_info"], ignored=_HOST_SETTINGS)
 def begin(play: Play) -> Request:
     """Validate the options, refuse to overlap with another run, and choose a manager."""
     options = play.options_for(RestoreDataOptions)
-    selectors = Selector.parse(options.restore_data, "restore_data") if options.cancel else _selectors(options)
+    selectors, images = parse_request(options.restore_data)
+    if not (selectors or images or options.cancel):
+        remedy = "Add -e restore_data=service/NAME, stack/NAME, volume/NAME or image/SERVICE"
+        raise Refused(ATTEMPTED, "no data is named", remedy)
     swarm = recreation.only_swarm(play, ATTEMPTED)
     run = this_run("restore_data", swarm.infos)
     if refusal := overlap(run, swarm.infos, ATTEMPTED):
@@ -116,6 +134,7 @@ def begin(play: Play) -> Request:
     data = SwarmData(play, swarm)
     if options.cancel or stopped_services(data):
         request.steps = places_to_search(data, [each.text for each in selectors if each.text.startswith("/")])
+    request.resumed = kept_points(stopped_services(data), play.shared.swarm_recovery_point)
     return request
 
 
@@ -131,45 +150,64 @@ def _unfinished(staged: t.Mapping[str, Outcome[DataRestoreResult]], swarm: Swarm
 def plan(play: Play) -> RestoreDataPlan:
     """Decide which host gets which data, and which services stop for it."""
     swarm, chosen = SwarmData(play, recreation.only_swarm(play, ATTEMPTED)), play.required("point", ChosenPoint)
-    point = chosen.point
-    succession = Succession.of(
-        point.nodes, swarm.swarm.infos, play.options_for(RestoreDataOptions).nodes, "restore_data_nodes"
-    )
+    point, options = chosen.point, play.options_for(RestoreDataOptions)
+    succession = Succession.of(point.nodes, swarm.swarm.infos, options.nodes, "restore_data_nodes")
+    alone, (named, of_images) = ImageRestore(swarm, point, succession), parse_request(options.restore_data)
+    of_images += filter(alone.has_only_images, named)
+    named = [each for each in named if not alone.has_only_images(each)]
     choice, omitted_nodes = CopyChoice(point, play.shared.swarm_data_from), succession.given - succession.hosts.keys()
-    selected = choice.selected(_selectors(play.options_for(RestoreDataOptions)), omitted_nodes, ATTEMPTED)
-    reminders = []
-    if not play.options_for(RestoreDataOptions).network:
+    selected, reminders = choice.selected(named, omitted_nodes, ATTEMPTED), []
+    if selected and not options.network:
         reminders, selected = restoring.network_lines(point, selected), _without_network(selected)
     omitted = [copy for copy in selected if copy.node_id in omitted_nodes]
-    if omitted == selected:
+    if selected and omitted == selected:
         raise Refused(ATTEMPTED, "restore_data_nodes leaves out all selected data", "Map at least one node to a host")
-    live = LiveRestore(swarm, point, [copy for copy in selected if copy.node_id not in omitted_nodes], succession)
+    selected = [copy for copy in selected if copy.node_id not in omitted_nodes]
+    live = LiveRestore(swarm, point, selected, succession, named=named, rerun=play.shared.swarm_rerun_jobs)
     targets = choice.resolved(live.targets, ATTEMPTED)
     _refuse_dumps_of_subpaths(swarm, point, targets)
-    environments = {name: service.facts.environment for name, service in swarm.services.items()}
-    images = [
-        (target.host, image)
-        for target in targets
-        for use in target.copy.uses
-        if (image := restoring.saved_image(point, use.service, target.copy.node_id))
-    ]
-    stopped = {step.id for step in live.services}
-    unfinished = {name: found for name, each in swarm.services.items() if (found := restored_point(each.spec))}
-    _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), point, targets)
-    others = [name for name in unfinished if swarm.services[name].facts.id not in stopped]
+    kept = KeptChoice(point, [each.copy for each in targets], play.shared.swarm_recovery_point)
+    by_id = {each.facts.id: each for each in swarm.services.values()}
+    steps = [dataclasses.replace(each, choice=kept.of(by_id[each.id])) for each in live.services if targets]
+    alone.add(of_images, {each.id for each in steps})
+    steps += alone.services
+    stopped = {by_id[each.id].name: by_id[each.id] for each in steps}
+    identifier = kept.point_id(stopped.values())
+    if targets:
+        _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), identifier, targets)
     lines = point_lines(play, chosen, [each.copy for each in targets])
-    lines += [*succession.left_out(point, omitted), *choice.lines, *reminders, *live.lines]
+    if any(kept_points([each], play.shared.swarm_recovery_point) for each in stopped.values()):
+        lines.append("The unfinished restore keeps its copies. For others, add -e swarm_data_points=service/NAME=ID")
+    lines += [
+        *succession.left_out(point, omitted),
+        *choice.lines,
+        *reminders,
+        *(live.lines if targets else ()),
+        *alone.lines,
+    ]
+    others = [each.name for each in stopped_services(swarm) if each.name not in stopped]
     lines += [f"WARNING: service {name} stays stopped until its own restore is run again" for name in others]
+    images = [*_images_for(swarm, point, targets), *alone.images]
+    environments = {name: service.facts.environment for name, service in swarm.services.items()}
     return RestoreDataPlan(
         steps=restoring.host_steps(play, point, targets, images, ATTEMPTED, environments),
-        point=point.id,
-        services=live.services,
-        names=[name for name, each in swarm.services.items() if each.facts.id in stopped],
-        resume=any(found == point.id for name, found in unfinished.items() if swarm.services[name].facts.id in stopped),
+        point=identifier,
+        services=steps,
+        names=list(dict.fromkeys([*(by_id[each.id].name for each in steps if each.is_awaited), *alone.names])),
+        resume=any(restored_point(each.spec) == identifier for each in stopped.values()),
         description=lines,
         network={host: sorted(names) for host, names in live.network.names.items()},
         reminders=reminders,
     )
+
+
+def _images_for(swarm: SwarmData, point: Point, targets: t.Iterable[Target]) -> t.Iterator[tuple[str, SavedImage]]:
+    """With their hosts. An older dump may need another image than its service has now."""
+    for target in targets:
+        node_id = target.copy.node_id
+        for name in (use.service for use in target.copy.uses):
+            current = current_image(point, swarm.services[name], [node_id]) if name in swarm.services else None
+            yield from ((target.host, each) for each in (current, restoring.saved_image(point, name, node_id)) if each)
 
 
 def _without_network(copies: t.Sequence[Copy]) -> list[Copy]:
@@ -180,10 +218,10 @@ def _without_network(copies: t.Sequence[Copy]) -> list[Copy]:
     return local
 
 
-def _refuse_mixtures(unfinished: UnfinishedRestores, point: Point, targets: t.Iterable[Target]) -> None:
+def _refuse_mixtures(unfinished: UnfinishedRestores, point: str, targets: t.Iterable[Target]) -> None:
     """No service may start on data that an interrupted run has half replaced."""
     remedy = "Finish that restore first, or cancel it with restore_data_cancel=true"
-    if mixed := unfinished.mixed_with_other_point(point.id):
+    if mixed := unfinished.mixed_with_other_point(point):
         cause = f"the restore of another recovery point has replaced only a part of the data of {', '.join(mixed)}"
         raise Refused(ATTEMPTED, cause, remedy)
     if half := unfinished.half_replaced_on_network().difference(each.data for each in targets):
@@ -216,6 +254,8 @@ def ask(play: Play) -> Plan:
     if checked.failures:
         return Plan(lines=planned.description, failures=[*checked.failures, "Nothing was changed."])
     intent = f"The restore will replace this data with that of recovery point {planned.point}. Nothing will be deleted."
+    if not any(each.snapshots for each in planned.steps.values()):
+        intent = "The saved images will be loaded where they are missing. No data will be changed."
     return Plan(lines=[*planned.description, *checked.lines], intent=intent)
 
 
@@ -278,16 +318,28 @@ add_application_check(
 
 
 @PLANNER.phase(
-    required=["__restore_data_plan", "__restore_data_restored", "__restore_data_moved_again", "__restore_data_started"],
+    required=[
+        "__restore_data_plan",
+        "__restore_data_restored",
+        "__restore_data_moved_again",
+        "__restore_data_started",
+        "__restore_data_downloaded",
+    ],
     optional=["__swarm_applications"],
 )
 def report(play: Play) -> Plan:
     """Report what was restored, where the previous data is, and whether the services run."""
     planned, started = play.required("plan", RestoreDataPlan), play.outcome("started", DataServicesResult)
     summary = restoring.describe(play, _last_move(play), planned.steps, is_done=True)
+    for host, outcome in play.outcomes("downloaded", DataRestoreResult).items():
+        if outcome.value:
+            summary.lines += [f"{host}: loaded image {each}" for each in outcome.value.images]
+            summary.lines += [f"WARNING: {host}: {each}" for each in outcome.value.failed_images.values()]
     services = started.value.services if started.value else []
-    if services:
-        summary.lines.append(f"Running again: {', '.join(services)}")
+    if running := sorted(set(services).intersection(_working(play, planned))):
+        summary.lines.append(f"Running again: {', '.join(running)}")
+    if others := [name for name in services if name not in planned.names]:
+        summary.lines.append(f"Started, but not waited for: {', '.join(others)}")
     if planned.services and started.value is None:
         summary.failures.append(f"{started.cause or 'The manager did not answer'}.")
     elif checked := play.outcome("applications", ApplicationsPlan).value:
@@ -321,7 +373,8 @@ def cancel(play: Play) -> CancelPlan:
     for service, step, line in unfinished.restarts():
         planned.point = restored_point(service.spec)
         planned.services.append(step)
-        planned.names.append(service.name)
+        if step.is_awaited:
+            planned.names.append(service.name)
         planned.lines.append(line)
     for node_id, data in unfinished.to_revert():
         planned.steps.setdefault(swarm.hosts[node_id], []).append({"kind": data.kind, "source": data.source})
@@ -341,6 +394,15 @@ def reverted(play: Play) -> Plan:
     return Plan(failures=[*failures, "The services stay stopped."] if failures else [])
 
 
+def _working(play: Play, planned: Restarted) -> list[str]:
+    """Those of its services that the check of the applications has not found down. A task may crash after its start."""
+    checked = play.outcome("applications", object).read_as(_Checked).ansible_stats.data.get("quorate_applications")
+    down = {
+        each.service for each in (checked.problems if checked else ()) if each.failed or each.kind == BELOW_REPLICAS
+    }
+    return [name for name in planned.names if name not in down]
+
+
 def _host_failures(outcomes: t.Mapping[str, Outcome[DataRestoreResult]]) -> list[str]:
     return [
         f"{host}: {each.cause or 'the host did not answer'}." for host, each in outcomes.items() if each.value is None
@@ -354,8 +416,8 @@ def cancelled(play: Play) -> Plan:
     summary = Plan(lines=list(planned.outcome), failures=_host_failures(play.outcomes("discarded", DataRestoreResult)))
     for host, outcome in play.outcomes("discarded", DataRestoreResult).items():
         summary.lines += [f"{host}: {note}" for note in (outcome.value.notes if outcome.value else ())]
-    if planned.names:
-        summary.lines.append(f"Running again: {', '.join(planned.names)}")
+    if running := _working(play, planned):
+        summary.lines.append(f"Running again: {', '.join(running)}")
     if checked := play.outcome("applications", ApplicationsPlan).value:
         summary.failures += checked.failures
     summary.stats = RestoreDataStats(not summary.failures, "", planned.names, {})

@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Restore volumes, services or stacks of a running swarm from a recovery point
     description:
-      - Downloads the data of C(swarm_recovery_point), by default the latest complete one. Then it stops the services
+      - Downloads the data of C(swarm_recovery_point), by default the newest good copies. Then it stops the services
         that use it, sets their current data aside, and starts each task on the node with its data.
       - Run it on all hosts of one swarm. It only prints the plan unless O(restore_data_confirmed=true).
     options:
@@ -11,6 +11,8 @@ argument_specs:
         description:
           - Data to restore, as C(volume/NAME), C(service/NAME), C(stack/NAME), host paths or V(all). Separate several
             with commas. A host path is that of a bind mount. It is required unless O(restore_data_cancel=true).
+          - C(image/SERVICE) loads only the saved image of a service, and stops nothing that runs. So does
+            C(service/NAME) for a service without data.
         type: list
         elements: str
         default: []

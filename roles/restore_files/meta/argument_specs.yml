@@ -4,7 +4,7 @@ argument_specs:
     short_description: List or restore files of a recovery point, without replacing anything
     version_added: 1.1.0
     description:
-      - Restores files or a whole volume of C(swarm_recovery_point), by default the latest complete one, into a
+      - Restores files or a whole volume of C(swarm_recovery_point), by default the newest good copy, into a
         directory or a new volume. It stops no service and overwrites nothing, so it needs no confirmation.
       - Without a destination it lists the files, which needs no node.
     options:

@@ -59,7 +59,7 @@ argument_specs:
         default: ""
       verify_backup_data:
         description:
-          - Verify the latest complete recovery point of each swarm. C(swarm_recovery_point) selects another, and
+          - Verify the newest data and archive of each swarm. C(swarm_recovery_point) selects another, and
             implies this option. Its data is restored into scratch volumes, and the check command of each service runs
             on it.
         type: bool

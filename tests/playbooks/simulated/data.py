@@ -59,6 +59,7 @@ def applications_of(call: Call) -> list[tuple[Json, list[Task]]]:
             spec["TaskTemplate"]["Placement"] = {"Constraints": application["constraints"]}
         if RESTORING in application:
             notes = {"former_nodes": application["former_nodes"]} if "former_nodes" in application else {}
+            notes.update({"choice": application["choice"]} if application.get("choice") else {})
             labelled = with_restoring(spec, application[RESTORING], notes=notes)
             spec, slots = confined(labelled, slots, {}, list(swarm["nodes"])), {}
         running = {"ServiceID": f"id-of-{name}", "Status": {"State": "running"}, "DesiredState": "running"}
@@ -250,10 +251,12 @@ def swarm_data_services(call: Call) -> Json:
         before = dict(application)
         if call.options["state"] == "stopped":
             application.update({"slots": wanted["nodes"], RESTORING: call.options["recovery_point"]})
+            application.update({"choice": wanted["choice"]} if wanted.get("choice") else {})
             if wanted.get("former_nodes") not in (None, wanted["nodes"]):
                 application.setdefault("former_nodes", wanted["former_nodes"])
         elif application.pop(RESTORING, None):
             application.pop("former_nodes", None)
+            application.pop("choice", None)
             note_start(call.world, swarm)
         changed += [name] if application != before else []
     return encode(DataServicesResult(bool(changed), changed))

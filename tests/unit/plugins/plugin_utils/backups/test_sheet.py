@@ -97,3 +97,9 @@ def test_it_says_where_each_secret_is():
     key, password = re.sub(r"\n# +", " ", sheet).split(" - ")[1:]
     assert "the escrow /keys" in key and "Kept in: the safe" in key
     assert "/d/password" in password and "Kept in: the password manager" in password
+
+
+def test_the_inventory_has_the_declarations(tmp_path):
+    declared = {"swarm_disposable_volumes": ["web:cache"], "swarm_shared_volumes": ["/mnt/*"]}
+    variables = pasted(sheet_of(swarm_data_repository="/d", **declared), tmp_path)[0]["all"]["vars"]
+    assert {name: variables[name] for name in declared} == declared

@@ -81,3 +81,11 @@ def test_a_repository_that_refuses_writes_is_no_failure(catalog, monkeypatch):
     result = record(catalog, db="checked")
     assert not result.changed
     assert "were not recorded" in result.problems[0] and "Access Denied" in result.problems[0]
+
+
+def test_a_failure_stays_until_its_copy_passes_or_is_removed():
+    record = VerificationRecord("blue", [])
+    for point, result in (("1", "failed"), ("2", "failed"), ("3", "failed"), ("2", "checked"), ("4", "checked")):
+        record = record.updated([Verified("id-m1", "m1", "volume", "db", "", point, result)])
+    assert [each.point for each in record.volumes if each.result == "failed"] == ["1", "3"]
+    assert [each.point for each in record.within({"3", "5"}).volumes] == ["3", "4"]

@@ -278,3 +278,15 @@ def test_the_part_of_the_whole_repository_counts_for_the_verdict(part, is_good, 
     result = verify_backup.report(asked(SHOP, {name: {"m1": each} for name, each in results.items()}))
     assert (result.good, result.stats.good) == (is_good, is_good)
     assert words in " ".join(result.lines if is_good else result.failures)
+
+
+def test_success_without_any_check_does_not_read_as_a_failure():
+    result = report(point(copy("files", use("web", "files"))), ("restored", ""))
+    assert "1 of 1 copies of data restored, without a check command" in result.lines
+
+
+@pytest.mark.parametrize(("error", "failed"), [("bad_archive", [{POINT}]), ("wrong_key", []), ("timed_out", [])])
+def test_only_a_fault_of_the_archive_is_recorded_against_it(error, failed):
+    found = {"results": [{"item": "/tmp/archive", "archives": [{"good": False, "error": error, "problem": "no"}]}]}
+    result = verify_backup.report(asked(SHOP, {"found": {"m1": found}}))
+    assert not result.good and [each.failed_archives for each in result.records] == failed

@@ -375,7 +375,7 @@ class _ServiceOnNode:
             return f"its label {HOLD} is unreadable"
         if held is not None and held.node == self.node_id:
             return ""
-        if held is not None and any(task.id in held.tasks for task in self.all_tasks):
+        if held is not None and (held.move or any(task.id in held.tasks for task in self.all_tasks)):
             return f"another run holds it on {self.workloads.hostname(held.node)}"
         if self.is_job:
             return "a change to its placement would run the job again"

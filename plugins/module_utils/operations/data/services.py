@@ -18,11 +18,12 @@ from ...engine.model import Node, Task, replicas_of
 from ...engine.placement import constraints_of
 from ...engine.previous_spec import forget_previous_spec
 from ...engine.running_tasks import has_all_tasks
-from ...errors import ELECTION_ERRORS, Refused, TimedOut, UpdateFailed
+from ...errors import ELECTION_ERRORS, TimedOut, UpdateFailed
 from ...module import Host
 from ...results.data_restore import DataServicesResult
 from ...wait import watch
-from ...workloads.node_rules import IN_MAINTENANCE
+from ...workloads.other_runs import require_in_service
+from ...workloads.overlaps import Operation
 from ...workloads.overrides.placing_label import confined, recorded_slots, without_placing
 from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec
 from ...workloads.overrides.restoring_label import (
@@ -67,10 +68,7 @@ def _has_finished(host: Host, service_id: str, spec: Json) -> bool:
 def require_no_maintenance(host: Host, services: t.Iterable[Json], nodes: t.Iterable[Node]) -> None:
     """Refuse while a needed node is in maintenance. Once a service is stopped, maintain takes out no further node."""
     needed = {host.engine.local_state().node_id, *(key for each in services for key in each["nodes"])}
-    names = [node.name for node in nodes if node.id in needed and IN_MAINTENANCE in node.labels]
-    if names:
-        remedy = "Run again when that run has ended. If it was interrupted, run quorate.swarm.maintain again first"
-        raise Refused("stop the services", f"maintain has taken {', '.join(names)} out of service", remedy, nodes=names)
+    require_in_service(Operation.RESTORE_DATA, "stop the services", nodes, needed)
 
 
 def _stopped(now: Json, wanted: Json, point: str, node_ids: t.Sequence[str]) -> dict[str, t.Any]:

@@ -24,6 +24,7 @@ jobs:
           - data-backup
           - data-restore
           - data-move
+          - ordinary
           - databases
           - restore
           - addresses

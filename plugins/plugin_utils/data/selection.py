@@ -11,6 +11,7 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     BACKUP,
     LocalData,
@@ -172,20 +173,23 @@ class Selection:
                     found.append(item)
         return found
 
+    def _unlocated_mounts(self) -> t.Iterator[tuple[Service, Json]]:
+        """The selected mounts of services that have not run, for which no node has reported data."""
+        located = {(use.service, use.template) for item in self.swarm.items for use in item.uses}
+        for service in (each for each in self.swarm.services.values() if not each.has_run):
+            for mount in service.mounts:
+                if (service.name, mount["Source"]) not in located and self.selects_mount(service, mount):
+                    yield service, mount
+
     @property
     def searches(self) -> dict[str, list[str]]:
         """By host, the selected bind mounts that it may have, and to which no task and no earlier backup leads."""
-        located = {(use.service, use.template) for item in self.swarm.items for use in item.uses}
         paths = collections.defaultdict(set)
-        for service in (each for each in self.swarm.services.values() if not each.has_run):
-            for mount in service.mounts:
-                is_unlocated = mount["Type"] == "bind" and (service.name, mount["Source"]) not in located
-                if not is_unlocated or not self.selects_mount(service, mount):
-                    continue
-                for node in self.swarm.eligible_nodes(service):
-                    path = service.data_of(mount, node, None).source
-                    if node.id in self.swarm.facts and "{{" not in path:
-                        paths[self.swarm.hosts[node.id]].add(path)
+        for service, mount in self._unlocated_mounts():
+            for node in self.swarm.eligible_nodes(service) if mount["Type"] == "bind" else ():
+                path = service.data_of(mount, node, None).source
+                if node.id in self.swarm.facts and "{{" not in path:
+                    paths[self.swarm.hosts[node.id]].add(path)
         return {host: sorted(own) for host, own in paths.items()}
 
     @property
@@ -200,6 +204,10 @@ class Selection:
             if reason and (is_in_use or self._is_in_scope(item) or self._is_named(item)):
                 users = sorted({use.service for use in item.uses}) or item.containers
                 lines.append(f"{item}{' (' + ', '.join(users) + ')' if users else ''}: {reason}")
+        for service, mount in self._unlocated_mounts():
+            if service.facts.activity is Activity.NEVER_STARTED:
+                data = service.data_of(mount, self.swarm.any_node, None)
+                lines.append(f"{data} ({service.name}): no node has it, and the service has not started")
         return lines
 
     def _private_data(self) -> t.Iterator[str]:

@@ -10,6 +10,8 @@ import random
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import StandaloneWriter, VolumeInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, data_play, mount, swarm_of
 
@@ -99,7 +101,8 @@ def test_half_restored_data_makes_no_complete_point():
 )
 def test_a_silent_node_that_may_have_selected_data_fails(db, options, missed):
     found = select(db, down=["w2"], **options)
-    assert found.failures == [f"Could not back up {missed} of node w2: the host cannot be reached."]
+    failures = [*found.failures, *Comparison(found, Ledger(), [], "").failures]
+    assert failures == [f"Could not back up {missed} of node w2: the host cannot be reached."]
 
 
 @pytest.mark.parametrize("selector", ["service/db", "db"])

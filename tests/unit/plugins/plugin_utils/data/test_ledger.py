@@ -133,7 +133,9 @@ def test_a_stopped_service_is_backed_up_and_keeps_its_claim(swarm, source):
 @pytest.mark.parametrize(
     ("source", "nodes", "expected"),
     [
-        ("new", [""], "The volume new of service other is on no node"),
+        ("new", ["w1"], "The volume new of service other is on no node"),
+        ("new", [""], ""),
+        ("/srv/new", [""], ""),
         ("/srv/new", [], "Service other has no task, so the node with its bind mount /srv/new is unknown"),
         ("new", [], ""),
     ],
@@ -142,6 +144,7 @@ def test_the_specs_tell_what_is_missing_from_the_first_backup(tmp_path, source, 
     swarm = History(tmp_path)
     swarm.run("web", "m1")
     swarm.run("other", *nodes, source=source)
+    swarm.data["w1"].clear()
     assert failures(swarm).partition(". ")[0] == expected
     assert [failures(swarm, "service/web"), failures(swarm, give_up=["other"]), failures(swarm)] == ["", "", ""]
 

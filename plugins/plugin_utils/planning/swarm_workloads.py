@@ -8,8 +8,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, Move
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import Move
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import require_no_move
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overlaps import Operation
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
@@ -46,6 +47,4 @@ def unfinished_move(view: HostInfo) -> Move | None:
 
 def require_no_move_on(attempted: str, view: HostInfo, node_ids: t.Collection[str]) -> None:
     """Refuse to change a node that a move needs. While its services are stopped, no task shows that need."""
-    move = unfinished_move(view)
-    if move and (move.source in node_ids or move.target in node_ids):
-        raise Refused(attempted, f"the move of {move.names} has not finished", FINISH_MOVE)
+    require_no_move(Operation.VACATE_NODE, attempted, unfinished_move(view), node_ids=node_ids)

@@ -33,7 +33,7 @@ SHARDS = {
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause data_repository data_streams",
     "data-restore": "restore_data* restore_files data_kinds data_layouts data_location data_placement data_registry released_data",
     "data-move": "move_data*",
-    "ordinary": "ordinary_* jobs data_suspects",
+    "ordinary": "ordinary_* jobs data_choice data_suspects",
     "databases": "database_recipes data_disaster controller_lost data_network",
     "restore": "restore restore_escrow restore_plans restore_refusals restore_rollback hand_made late_worker hold",
     "addresses": "address move new_address",

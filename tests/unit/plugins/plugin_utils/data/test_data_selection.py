@@ -100,7 +100,7 @@ def test_half_restored_data_makes_no_complete_point():
     ids=["its task", "all", "a volume", "a bare name", "scaled to 0", "named and scaled to 0", "pending"],
 )
 def test_a_silent_node_that_may_have_selected_data_fails(db, options, missed):
-    found = select(db, down=["w2"], **options)
+    found = select(db, down=["w2"], volumes={"w1": ["db"]}, **options)
     failures = [*found.failures, *Comparison(found, Ledger(), [], "").failures]
     assert failures == [f"Could not back up {missed} of node w2: the host cannot be reached."]
 

@@ -31,7 +31,9 @@ def compare(selection, ledger=None):
 
 
 def ledger_after(selection):
-    return compare(selection).next_ledger({item.key for item in selection.wanted}, [])
+    """The nodes of these tests keep no records of lineages."""
+    ledger = compare(selection).next_ledger({item.key for item in selection.wanted}, [])
+    return dataclasses.replace(ledger, data=[dataclasses.replace(each, is_marked=False) for each in ledger.data])
 
 
 def with_runs(made, *runs):
@@ -84,8 +86,7 @@ def test_only_a_job_may_run_on_another_node(label, has_left):
 
     later = after("w1", "w2")
     ledger = ledger_after(after("w1"))
-    unmarked = Ledger([dataclasses.replace(each, is_marked=False) for each in ledger.data])
-    comparison = compare(later, unmarked)
+    comparison = compare(later, ledger)
     assert ["has left its volume" in each for each in comparison.failures] == [True] * has_left
     current = [item.node.hostname for item in later.wanted if comparison.uses_of(item)[0].slots]
     assert current == ["w1" if has_left else "w2"]

@@ -51,9 +51,8 @@ def verify(site, options, monkeypatch, results):
         stored = [json.loads(each.read_text()) for each in site.controller.glob("repository/volumes/*.json")]
         by_id = {each["id"]: results.get(each["files"].get("content")) for each in stored}
         found = [by_id[call.options["snapshots"][each["snapshots"][0]]["snapshot"]] for each in call.options["trials"]]
-        return encode(
-            DataVerifyResult(not any(found), [TrialResult(each or "checked", each or "") for each in found], [])
-        )
+        result = DataVerifyResult(not any(found), [TrialResult(each or "checked", each or "") for each in found], [])
+        return {**encode(result), "ansible_loop_var": "__verify_backup_swarm"}  # the interpreter does not add it
 
     monkeypatch.setitem(simulated_modules.MODULES, "swarm_data_verify", trials)
     return Run(site.world, "verify_backup", {**options, "verify_backup_data": True})
@@ -62,10 +61,10 @@ def verify(site, options, monkeypatch, results):
 def test_a_copy_that_fails_verification_is_passed_over_until_it_passes(site, options, monkeypatch):
     back_up(site, options, "monday", days_ago=3)
     back_up(site, options, "tuesday", days_ago=2)
-    assert verify(site, options, monkeypatch, {"tuesday": "untested"}).failures
+    assert "NOT VERIFIED" in verify(site, options, monkeypatch, {"tuesday": "untested"}).failures["m1"]
     assert restored(site, options) == "tuesday"
     for dummy in range(2):  # the second run has an older, good copy to fall back on
-        assert "NOT GOOD" in verify(site, options, monkeypatch, {"tuesday": "failed"}).failures["m1"]
+        assert "NOT GOOD: failed" in verify(site, options, monkeypatch, {"tuesday": "failed"}).failures["m1"]
         assert restored(site, options) == "monday"
     assert not verify(site, options, monkeypatch, {}).failures
     assert restored(site, options) == "tuesday"

@@ -84,7 +84,11 @@ def test_a_task_that_was_to_follow_its_data_returns_to_its_own_node(site, option
 def test_another_point_is_not_restored_over_a_mixture(site, options):
     """Its download would replace the record of what has been swapped."""
     kill(site, options, moved=1)
-    queue_of(site)[RESTORING] = "20200101T000000Z"
+    other, queue = "20200101T000000Z", queue_of(site)
+    queue[RESTORING], queue["choice"] = (
+        other,
+        {"request": other, "points": dict.fromkeys(queue["choice"]["points"], other)},
+    )
     assert "restore_data_cancel" in Run(site.world, "restore_data", options).failures["m1"]
 
 

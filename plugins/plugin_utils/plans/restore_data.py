@@ -14,6 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
     DataRestoreResult,
     DataServicesResult,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import require_no_move
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overlaps import Operation
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import restored_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
@@ -47,7 +49,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.res
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import require_no_move_on
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 
 PLANNER = Planner(settings=["data"])
@@ -129,9 +131,11 @@ def begin(play: Play) -> Request:
     run = this_run("restore_data", swarm.infos)
     if refusal := overlap(run, swarm.infos, ATTEMPTED):
         raise refusal
-    require_no_move_on(ATTEMPTED, swarm.view, [node.id for node in swarm.view.nodes])
     request = Request(cancels=options.cancel, manager=str(swarm.host), cluster_id=swarm.cluster_id, run=run)
     data = SwarmData(play, swarm)
+    if options.cancel and not stopped_services(data):  # the user may mean the services that a move has stopped
+        labelled = [name for name, each in data.services.items() if restored_point(each.spec)]
+        require_no_move(Operation.RESTORE_DATA, ATTEMPTED, unfinished_move(swarm.view), services=labelled)
     if options.cancel or stopped_services(data):
         request.steps = places_to_search(data, [each.text for each in selectors if each.text.startswith("/")])
     request.resumed = kept_points(stopped_services(data), play.shared.swarm_recovery_point)
@@ -172,6 +176,8 @@ def plan(play: Play) -> RestoreDataPlan:
     alone.add(of_images, {each.id for each in steps})
     steps += alone.services
     stopped = {by_id[each.id].name: by_id[each.id] for each in steps}
+    users = {use.service for each in targets for use in each.copy.uses}
+    require_no_move(Operation.RESTORE_DATA, ATTEMPTED, unfinished_move(swarm.swarm.view), services={*stopped, *users})
     identifier = kept.point_id(stopped.values())
     if targets:
         _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), identifier, targets)

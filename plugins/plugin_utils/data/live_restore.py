@@ -232,7 +232,8 @@ class LiveRestore:
         """False for a broken bystander that no node qualifies for. It cannot touch the data."""
         if treatment.activity not in NOT_AWAITED or overrides_of(service.spec) or service.facts.activity.is_idle:
             return True
-        return any(qualifies(place, service.spec["TaskTemplate"]) for place in self._places.values())
+        template = with_current_nodes(service.spec, self._successors)[0]["TaskTemplate"]
+        return any(qualifies(place, template) for place in self._places.values())
 
     def _is_named(self, name: str) -> bool:
         return not self._named.isdisjoint((name, f"service/{name}"))

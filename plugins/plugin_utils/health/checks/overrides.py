@@ -37,6 +37,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import exclusions
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.unstarted_label import UNSTARTED
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import send_back_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.kept_choice import IMAGE_ONLY, recorded_choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
 
@@ -109,7 +110,8 @@ def _placing(spec: Json) -> tuple[str, str]:
 
 def _restoring(spec: Json) -> tuple[str, str]:
     what = "restore_data has stopped the service and has not finished, so its data may be half restored"
-    options = f"-e restore_data=service/{spec['Name']} -e swarm_recovery_point={shlex.quote(restored_point(spec))}"
+    kind = "image" if recorded_choice(spec) == IMAGE_ONLY else "service"
+    options = f"-e restore_data={kind}/{spec['Name']} -e swarm_recovery_point={shlex.quote(restored_point(spec))}"
     return what, (
         f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}. "
         "Or cancel it: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"

@@ -11,7 +11,7 @@ import itertools
 import json
 
 import pytest
-from cases import DATA, RED, data_of, move_data
+from cases import DATA, RED, data_of, move_data, restore_data
 from interpreter import Killed, Run
 from test_plans import Site
 
@@ -178,6 +178,17 @@ def test_other_operations_name_an_unfinished_move(site, case, role, options):
     run = play(site, options, role=role)
     assert "quorate.swarm.move_data to finish" in "".join([run.failures["m1"], *run.lines])
     assert not play(site, {"move_data_confirmed": True}).failures and case.done()
+
+
+def test_an_unfinished_move_blocks_only_the_restore_of_its_own_services(site):
+    restore = restore_data(site).options
+    play(site, {"move_data": "db", "move_data_target": "m2", "move_data_confirmed": True}, "verified")
+    for named in ("service/db", "volume/db"):
+        refused = play(site, {**restore, "restore_data": named}, role="restore_data")
+        assert "the move of db has not finished" in refused.failures["m1"]
+    assert not play(site, restore, role="restore_data").failures
+    assert data_of(site)["m1"]["queue-1"] == "first queue"
+    assert not play(site, {"move_data_confirmed": True}).failures and holders(site) == {"m2": "more orders+"}
 
 
 def test_a_firewall_sends_the_data_through_the_controller(site, case):

@@ -93,7 +93,17 @@ class Departure(MoveStaging):
     def is_lost(self) -> bool:
         """Whether the data is neither in place nor where it was set aside."""
         is_removed = self.progress == "moving" and self._has(_RENAMED) and not os.path.lexists(self._previous)
-        return is_removed or self.lacks_previous_data or not self.current.exists()
+        is_pruned = not self.is_ready and self._mark.exists() and self._mark.read_bytes() == self._snapshot.encode()
+        return is_removed or is_pruned or self.lacks_previous_data or not self.current.exists()
+
+    @property
+    def _mark(self) -> Path:
+        """Like _RENAMED, but outside the volumes. After a prune, a deployment can create a new volume of the same name."""
+        return self._volumes.root / f"{self.workspace.volume or self.workspace.path.name}.mark"
+
+    def discard(self) -> None:
+        self._mark.unlink(missing_ok=True)
+        super().discard()
 
     def require_data(self) -> None:
         if self.is_lost:
@@ -120,12 +130,14 @@ class Departure(MoveStaging):
             self._rename_aside(path, aside)
             sync_directory(path.parent)
             replace_file(self.workspace.path / _RENAMED, b"")
+            replace_file(self._mark, self._snapshot.encode())
 
     def reinstate(self) -> str:
         """Undo vacate(). Returns where the files are that were written to the emptied location, if there are any."""
         self.require_data()
         if self.location.data.kind == "volume":  # docker volume prune removes it while no container exists
             self._volumes.create(self.location.data.source, labels=self.location.labels, options=self.location.options)
+        self._mark.unlink(missing_ok=True)
         if self._has(_RENAMED):
             (self.workspace.path / _RENAMED).unlink()
             sync_directory(self.workspace.path)

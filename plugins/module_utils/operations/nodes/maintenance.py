@@ -35,6 +35,7 @@ from ...workloads.node_rules import (
     leads,
 )
 from ...workloads.other_runs import restore_in_progress
+from ...workloads.overlaps import Ongoing, Operation, is_refused
 from ...workloads.workload import read_workloads
 from ..workloads.hold import NodeHolds, hold, release
 from ..workloads.move_first import move_first
@@ -49,7 +50,7 @@ from .earlier_stop import wait_for_earlier_stop
 def require_others_in_service(nodes: t.Iterable[Node], node: Node, together: t.Sequence[str]) -> None:
     """Refuse to take a node out of service while others are, except those with these IDs."""
     others = [other.name for other in nodes if IN_MAINTENANCE in other.labels and other.id not in (node.id, *together)]
-    if others:
+    if others and is_refused(Operation.MAINTAIN, Ongoing.MAINTENANCE):
         raise Refused(
             f"take {node.name} out of service",
             f"{', '.join(others)} is still in maintenance",

@@ -260,3 +260,14 @@ def test_a_copy_that_differs_after_the_last_pass_is_not_put_in_place(ends, monke
     monkeypatch.setattr(passes.Mirror, "complete", lambda mirror, progress: write(mirror.path / "a", "bad"))
     assert "differs from the source" in ends.attempt("target", "verified")["msg"]
     assert ends.attempt("target", "placed")["failed"]
+
+
+def test_a_volume_that_was_created_after_a_prune_does_not_pass_for_the_source(ends):
+    ends.plan("volume")
+    ends.connect()
+    ends.step("source", "vacated")
+    for directory in [*ends.root.glob("volumes/old*"), *ends.root.glob("volumes/*-departure-*")]:
+        shutil.rmtree(directory)
+    write(ends.old, {"a": "a new database"})
+    assert ends.step("source", "inspected")["lost"] == ["volume old"]
+    assert "data is not in" in ends.attempt("source", "vacated")["msg"]

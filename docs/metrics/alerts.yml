@@ -67,20 +67,25 @@ groups:
           summary: "{{ $value | humanize1024 }}B free for the state directory of {{ $labels.hostname }}"
           description: A manager whose disk is full stops, and may lose its raft log.
       - alert: SwarmBackupIsOld
-        expr: time() - quorate_swarm_last_backup_timestamp_seconds > 26 * 3600
+        expr: >-
+          time() - quorate_swarm_last_backup_timestamp_seconds > 26 * 3600
+          unless on (cluster_id) time() - quorate_swarm_recovery_point_timestamp_seconds <= 26 * 3600
         labels:
           severity: critical
         annotations:
           summary: The last successful backup of swarm {{ $labels.cluster_id }} is {{ $value | humanizeDuration }} old
           description: Run quorate.swarm.backup, and find out why the last runs failed.
       - alert: SwarmHasNoBackup
-        expr: quorate_swarm_has_leader unless on (cluster_id) quorate_swarm_last_backup_timestamp_seconds
+        expr: >-
+          quorate_swarm_has_leader
+          unless on (cluster_id) quorate_swarm_last_backup_timestamp_seconds
+          unless on (cluster_id) quorate_swarm_recovery_point_timestamp_seconds
         for: 26h
         labels:
           severity: critical
         annotations:
           summary: Swarm {{ $labels.cluster_id }} was never backed up
-          description: Run quorate.swarm.backup with swarm_metrics_directory.
+          description: Run quorate.swarm.backup_data or quorate.swarm.backup with swarm_metrics_directory.
       - alert: SwarmBackupIsNotCopied
         expr: quorate_swarm_backup_copied == 0
         labels:

@@ -166,3 +166,19 @@ tests:
         eval_time: 28h
         exp_samples:
           - {labels: '{alertname="SwarmDataRepositoryIsUnreadable"}', value: 1}
+
+  - name: a recovery point is a backup of the swarm
+    interval: 10m
+    input_series:
+      - series: 'quorate_swarm_has_leader{cluster_id="blue"}'
+        values: "1x400"
+      - series: 'quorate_swarm_recovery_point_timestamp_seconds{cluster_id="blue"}'
+        values: "0+600x400"
+      - series: 'quorate_swarm_last_backup_timestamp_seconds{cluster_id="red"}'
+        values: "0x400"
+      - series: 'quorate_swarm_recovery_point_timestamp_seconds{cluster_id="red"}'
+        values: "0+600x400"
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 28h
+        exp_samples: []

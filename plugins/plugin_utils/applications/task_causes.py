@@ -37,6 +37,8 @@ class _Remedy:
     with_data: str = ""
 
 
+#: What Docker says of an image that a node neither has nor can pull.
+MISSING_IMAGE = "No such image|pull access denied|manifest unknown"
 _NEW_NETWORK = (
     "docker network create --driver overlay --subnet SUBNET NEW && "
     "{update} --network-rm {network} --network-add NEW {service}"
@@ -90,7 +92,7 @@ _REMEDIES = {
     "no suitable node": _Remedy(
         "Bring a node back, or activate one: docker node update --availability active NODE", _DATA_UNKNOWN
     ),
-    "No such image|pull access denied|manifest unknown": _Remedy(
+    MISSING_IMAGE: _Remedy(
         "Check the image name. For a private registry, run docker login, then: "
         "{update} --with-registry-auth --force {service}"
     ),
@@ -183,7 +185,8 @@ def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None)
         text = _without_update(text, data)
     constraints = constraints_of(spec) if spec else []
     hosts = [seen.hosts[node_id] for node_id in problem.node_ids if node_id in seen.hosts]
-    return text.format(
+    hint = _hidden_images(seen, hosts) if re.search(MISSING_IMAGE, problem.error) else ""
+    return hint + text.format(
         update=update,
         service=shlex.quote(service.name),
         running=service.running or 0,
@@ -192,6 +195,19 @@ def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None)
         constraint=shlex.quote(constraints[0]) if len(constraints) == 1 else "CONSTRAINT",
         network=shlex.quote(suspects[0].name) if len(suspects) == 1 else "NETWORK",
     )
+
+
+def _hidden_images(seen: Observation, hosts: t.Iterable[str]) -> str:
+    """Sentences on the first host whose engine has changed its image store, as a downgrade from 29 can; else empty."""
+    for host in hosts:
+        if store := seen.swarm.infos[host].facts.engine.unused_image_store:
+            value = "true" if store == "containerd" else "false"
+            return (
+                f"{host} also has images in the {store} image store, which its engine does not use. If an upgrade or a "
+                f"downgrade has hidden this one, set features.containerd-snapshotter to {value} in daemon.json, and "
+                "restart the engine. "
+            )
+    return ""
 
 
 def _is_overlooked(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> bool:

@@ -8,16 +8,20 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison, ledger_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import with_findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import data_backups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.revision import counting_archive_of, with_saved_image
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volumes import volumes_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
@@ -27,33 +31,44 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
     """`swarm` is what the hosts have said of their data; None if no manager of it has answered."""
     status = play.outcome("backups", BackupStatus)
     backups = status.value.swarms[health.cluster_id] if status.value else SwarmBackups([], [], status.cause)
-    data = _of_repository(backups)
+    data, options = _of_repository(backups, play.now), play.options_for(HealthOptions)
+    earlier = list(counting_archive_of(data.archive_point, health, limit=options.backup_hours, now=play.now))
+    unprotected: list[DataItem] = []
     findings: list[Finding] = []
     try:
         if swarm is None or not swarm.host:
             raise Refused("list the volumes", "no manager with a leader has answered")
         own = play_for(play, swarm)[0]
         held = SwarmData(own, swarm)
+        if backups.points:
+            earlier = [with_saved_image(each, held.services, backups.points[0]) for each in earlier]
         selection = Selection(held, own.shared)
         findings += data_backups.check_lost(Comparison(selection, ledger_of(backups.points), [], "").lost)
         data = dataclasses.replace(data, volumes=volumes_of(selection, backups))
+        unprotected = selection.unprotected_bind_mounts
     except Refused as error:
         if health.host:  # otherwise quorum_lost has said it
             what = f"could not {error.attempted}: {error.cause}"
             findings.append(Finding("data_unchecked", "warning", what, remedy=error.remedy or "Run again"))
+    names = ((member.host, member.hostname, member.node_id) for member in health.members)
+    accepted = AcceptedFindings(play.shared.swarm_accepted_findings, names)
     findings += [
         *data_backups.check_repository(data),
-        *data_backups.check_verifications(data, health.host or ""),
-        *data_backups.check_backups(data, play.options_for(HealthOptions).data_hours, play.now),
-        *data_backups.check_selection(data),
+        *data_backups.check_copies(backups),
+        *data_backups.check_verifications(data, accepted, health.host or ""),
+        *data_backups.check_backups(data, accepted, options.data_hours, play.now),
+        *data_backups.check_selection(data, accepted, unprotected),
     ]
     # A pin would tie such a service to its empty volume.
     emptied = {finding.object for finding in findings if finding.id == "data_lost"}
-    outdated = [each for each in health.findings if each.id == "service_unpinned" and each.object in emptied]
-    return with_findings(play, dataclasses.replace(health, data=data), findings, without=outdated)
+    earlier = [each for each in earlier if each.id != "service_unpinned" or each.object not in emptied]
+    return with_findings(
+        play, dataclasses.replace(health, data=data), [*earlier, *findings], without=set(health.findings)
+    )
 
 
-def _of_repository(backups: SwarmBackups) -> DataHealth:
+def _of_repository(backups: SwarmBackups, now: float) -> DataHealth:
+    archived = created_of(backups.archive_point)
     return DataHealth(
         volumes=[],
         newest_point=next((point.id for point in backups.points), ""),
@@ -61,4 +76,5 @@ def _of_repository(backups: SwarmBackups) -> DataHealth:
         complete_point=next((point.id for point in backups.points if point.is_complete), ""),
         problem=backups.problem,
         record_problem=backups.record_problem,
+        archive_point=backups.archive_point if archived and has_come(archived, now) else "",
     )

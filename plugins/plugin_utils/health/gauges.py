@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import ANONYMOUS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmStats
@@ -20,7 +21,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
 
 
 def health_metrics(swarm: SwarmStats, now: float, data: DataHealth | None = None) -> MetricsFile:
-    samples = [*_swarm_samples(swarm, now), *_member_samples(swarm), *(_data_samples(data) if data else ())]
+    samples = [
+        *_swarm_samples(swarm, now),
+        *_archive_samples(swarm, data),
+        *_member_samples(swarm),
+        *(_data_samples(data) if data else ()),
+    ]
     return render("health", swarm.cluster_id, samples)
 
 
@@ -43,8 +49,14 @@ def _swarm_samples(swarm: SwarmStats, now: float) -> t.Iterator[Sample]:
     if quorum:
         yield "services", {}, swarm.services
         yield "services_below_replicas", {}, sum(finding.id == "service_below_replicas" for finding in swarm.findings)
+
+
+def _archive_samples(swarm: SwarmStats, data: DataHealth | None) -> t.Iterator[Sample]:
+    """A recovery point records when its archive was made, but not its size."""
+    in_file = swarm.newest_archive.created if swarm.newest_archive else ""
+    if created := max(in_file, created_of(data.archive_point) if data else ""):
+        yield "newest_archive_timestamp_seconds", {}, moment(created)
     if swarm.newest_archive:
-        yield "newest_archive_timestamp_seconds", {}, moment(swarm.newest_archive.created)
         yield "newest_archive_size_bytes", {}, swarm.newest_archive.size
 
 

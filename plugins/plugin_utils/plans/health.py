@@ -36,6 +36,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     HealthResult,
     HealthStats,
     StrayHost,
+    SwarmHealth,
     SwarmStats,
     VolumeHealth,
 )
@@ -109,8 +110,9 @@ def plan(play: Play) -> QueryPlan:
 
 def _port_doubts(play: Play, swarm: Swarm) -> list[str]:
     """A port is also closed while its engine restarts, so a second test must confirm a failure."""
-    found = {finding.id for finding in check_ports(Context(play, swarm, [], None, Troubles(play, play.infos)))}
-    return ["a port test failed"] if found.difference(play.shared.swarm_accepted_findings) else []
+    context = Context(play, swarm, [], None, Troubles(play, play.infos))
+    is_accepted = all(context.accepted.covers(finding.id, finding.object) for finding in check_ports(context))
+    return [] if is_accepted else ["a port test failed"]
 
 
 def _possible_managers(infos: HostInfos) -> list[str]:
@@ -136,16 +138,13 @@ def judge(play: Play) -> HealthResult:
         for swarm in swarms
     ]
     others = [_stray_host(host, troubles, problem) for host, problem in strays(troubles.infos, swarms).items()]
-    severities = [result.worst for result in results if result.worst]
-    if not swarms or any(other.problem for other in others):
-        severities.append("error")
     metrics = []
     if play.shared.swarm_metrics_directory:
         metrics = [health_metrics(SwarmStats.of(result), play.now) for result in results]
     return HealthResult(
         swarms=results,
         others=others,
-        worst=min(severities, key=SEVERITIES.index, default=None),
+        worst=_worst(results, others),
         unsettled=[reason for swarm in swarms for reason in unsettled_reasons(swarm)],
         metrics=metrics,
     )
@@ -160,10 +159,14 @@ def judge_data(play: Play) -> HealthResult:
     result = play.required("result", HealthResult)
     holders = {swarm.cluster_id: swarm for swarm in swarms_of({**play.infos, **play.host_infos("volumes")})}
     swarms = [assess_data(play, swarm, holders.get(swarm.cluster_id)) for swarm in result.swarms]
-    severities = filter(None, (result.worst, *(swarm.worst for swarm in swarms)))
     metrics = [health_metrics(SwarmStats.of(swarm), play.now, swarm.data) for swarm in swarms if result.metrics]
-    worst = min(severities, key=SEVERITIES.index, default=None)
-    return dataclasses.replace(result, swarms=swarms, worst=worst, metrics=metrics)
+    return dataclasses.replace(result, swarms=swarms, worst=_worst(swarms, result.others), metrics=metrics)
+
+
+def _worst(swarms: t.Sequence[SwarmHealth], others: t.Iterable[StrayHost]) -> str | None:
+    if not swarms or any(other.problem for other in others):
+        return "error"
+    return min((swarm.worst for swarm in swarms if swarm.worst), key=SEVERITIES.index, default=None)
 
 
 def _troubles(play: Play) -> Troubles:

@@ -8,9 +8,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryEvent, HistoryResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import Overviews, RepositoryOverview
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import created_at
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
     DataHealth,
@@ -61,11 +64,20 @@ class ReportPlan(Plan):
     stats: ReportStats | None = None
 
 
-@PLANNER.phase(required=["health_result", "__report_history"])
+@dataclasses.dataclass(frozen=True)
+class _Archive:
+    created: str
+    place: str
+    manager: str = ""
+    size: str = ""
+    problem: str = ""
+
+
+@PLANNER.phase(required=["health_result", "__report_history", "__report_points"])
 def plan(play: Play) -> ReportPlan:
     """Lay out the page, and say where it will be written."""
     result, options = play.required("health_result", HealthResult), play.options_for(ReportOptions)
-    cards = [_swarm_card(swarm, _events(play, swarm), options, play.now) for swarm in result.swarms]
+    cards = [_swarm_card(play, swarm) for swarm in result.swarms]
     if result.others:
         cards.append(_strays_card(result.others))
     page = Page(options.title, result.worst or "healthy", _verdict(result.worst), moment_text(play.now), cards)
@@ -82,6 +94,15 @@ def _events(play: Play, swarm: SwarmHealth) -> list[HistoryEvent]:
     return history.events if history else []
 
 
+def _repositories(play: Play, swarm: SwarmHealth) -> list[RepositoryOverview]:
+    """The repository and then its copies, each with the points of this swarm."""
+    listed = play.outcome("points", Overviews).value or Overviews([])
+    return [
+        dataclasses.replace(each, points=[point for point in each.points if point.cluster_id == swarm.cluster_id])
+        for each in listed.repositories
+    ]
+
+
 def _verdict(worst: str | None) -> str:
     return _VERDICTS.get(worst or "", "✓ healthy")
 
@@ -92,10 +113,13 @@ def _strays_card(strays: t.Sequence[StrayHost]) -> Card:
     return Card("Hosts in no swarm", status, _verdict(status), [section("Hosts", ("host", "state", "problem"), rows)])
 
 
-def _swarm_card(swarm: SwarmHealth, events: list[HistoryEvent], options: ReportOptions, now: float) -> Card:
+def _swarm_card(play: Play, swarm: SwarmHealth) -> Card:
+    options, now = play.options_for(ReportOptions), play.now
+    events, repositories = _events(play, swarm), _repositories(play, swarm)
     sections = [
         _findings(swarm),
-        _backups(swarm, now, options.archives),
+        _backups(swarm, repositories, now, options.archives),
+        _places(repositories),
         *([_data(swarm.data)] if swarm.data else []),
         section("Recent changes", ("time", "action", "object", "details"), map(brief, reversed(events))),
         _certificates(swarm, now),
@@ -117,7 +141,7 @@ def _swarm_card(swarm: SwarmHealth, events: list[HistoryEvent], options: ReportO
 def _overview(swarm: SwarmHealth) -> list[str]:
     autolock = {True: "on", False: "off", None: "unknown"}[swarm.autolock]
     counts = [_count(len(swarm.nodes), "node"), _count(len(swarm.services), "service")]
-    degraded = sum(map(_is_degraded, swarm.services))
+    degraded = sum(_is_degraded(swarm, service) for service in swarm.services)
     if degraded:
         counts.append(f"{degraded} with missing replicas")
     no_leader = "✕ no leader: the swarm cannot be changed, but its services keep running"
@@ -168,19 +192,30 @@ def _findings(swarm: SwarmHealth) -> Section:
     return section("Findings", ("severity", "object", "problem", "remedy"), rows)
 
 
-def _backups(swarm: SwarmHealth, now: float, limit: int) -> Section:
+def _archives(swarm: SwarmHealth, repositories: t.Sequence[RepositoryOverview]) -> t.Iterator[_Archive]:
+    """Those in files, and those inside recovery points. Of the incomplete points, only health has read the newest."""
+    for archive in swarm.archives:
+        size = f"{archive.size / 1e6:.1f} MB" if archive.size >= 1e6 else f"{archive.size / 1e3:.0f} kB"
+        manager = archive.manifest.node.hostname if archive.manifest else ""
+        yield _Archive(
+            created_at(archive), archive.path, manager, size, "" if archive.good else archive.problem or "invalid"
+        )
+    points = {point.id for each in repositories for point in each.points if point.state in ("complete", "unchecked")}
+    if swarm.data and swarm.data.archive_point:
+        points.add(swarm.data.archive_point)
+    yield from (_Archive(created_of(point), f"in recovery point {point}") for point in points)
+
+
+def _backups(swarm: SwarmHealth, repositories: t.Sequence[RepositoryOverview], now: float, limit: int) -> Section:
     """List the newest archives below a timeline of the last 30 days."""
     timeline = [_mark(days, "tick", f"-{days} d" if days else "now") for days in _TICKS]
     rows: list[Row] = []
-    for archive in sorted(swarm.archives, key=created_at, reverse=True):
-        created = created_at(archive)
+    for archive in sorted(_archives(swarm, repositories), key=lambda each: each.created, reverse=True):
+        created, problem = archive.created, problem_cell(archive.problem)
         age = now - moment(created)
-        size = f"{archive.size / 1e6:.1f} MB" if archive.size >= 1e6 else f"{archive.size / 1e3:.0f} kB"
-        manager = archive.manifest.node.hostname if archive.manifest else ""
-        problem = problem_cell("" if archive.good else archive.problem)
-        rows.append([created, f"{_duration(age)} ago", manager, size, archive.path, problem])
+        rows.append([created, f"{_duration(age)} ago", archive.manager, archive.size, archive.place, problem])
         if age <= _BACKUP_DAYS * _DAY:
-            css_class, sign = ("good", "●") if archive.good else ("bad", "✕")
+            css_class, sign = ("bad", "✕") if archive.problem else ("good", "●")
             timeline.append(_mark(age / _DAY, css_class, sign, title=created))
     columns = ("created", "age", "manager", "size", "archive", "problem")
     if not rows:
@@ -189,6 +224,22 @@ def _backups(swarm: SwarmHealth, now: float, limit: int) -> Section:
     if swarm.restore_window:
         notes.append(swarm.restore_window)
     return section("Backups", columns, rows[:limit], timeline=timeline, notes=notes)
+
+
+def _places(repositories: t.Sequence[RepositoryOverview]) -> Section:
+    """List where the recovery points are, and whether each place has the newest complete one."""
+    complete = (point.id for each in repositories for point in each.points if point.state == "complete")
+    expected = max(complete, default="")
+    rows: list[Row] = []
+    for each in repositories:
+        newest, problems = next((point.id for point in each.points), ""), list(each.problems)
+        if newest < expected and not problems:
+            problems.append(f"It lacks recovery point {expected}.")
+        if damaged := [point.id for point in each.points if point.state == "damaged"]:
+            problems.append(f"Damaged: {abridged(damaged)}.")
+        rows.append([each.name, str(len(each.points)), newest, problem_cell(" ".join(problems))])
+    notes = ["No second copy is listed; see swarm_data_copies."] if len(rows) == 1 else []
+    return section("Repository and copies", ("place", "recovery points", "newest", "problem"), rows, notes=notes)
 
 
 def _data(data: DataHealth) -> Section:
@@ -254,16 +305,19 @@ def _nodes(swarm: SwarmHealth) -> Section:
 
 def _services(swarm: SwarmHealth) -> Section:
     rows: list[Row] = []
-    for service in sorted(swarm.services, key=lambda service: (not _is_degraded(service), service.name)):
+    for service in sorted(swarm.services, key=lambda service: (not _is_degraded(swarm, service), service.name)):
         tasks = str(service.running) if service.is_job else f"{service.running} of {service.desired}"
+        if service.name in swarm.idle_services:
+            tasks = f"{service.running} ({swarm.idle_services[service.name]})"
         mode = service.mode.replace("_", " ")
-        rows.append([service.name, mode, problem_cell(tasks) if _is_degraded(service) else tasks])
+        rows.append([service.name, mode, problem_cell(tasks) if _is_degraded(swarm, service) else tasks])
     return section("Services", ("service", "mode", "running"), rows)
 
 
-def _is_degraded(service: ServiceInfo) -> bool:
+def _is_degraded(swarm: SwarmHealth, service: ServiceInfo) -> bool:
     """Whether a service lacks tasks. Those of a job are meant to end."""
-    return not service.is_job and (service.running or 0) < (service.desired or 0)
+    may_end = service.is_job or service.name in swarm.idle_services
+    return not may_end and (service.running or 0) < (service.desired or 0)
 
 
 def _count(number: int, noun: str) -> str:

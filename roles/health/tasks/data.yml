@@ -9,7 +9,7 @@
   register: __health_volumes
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the other checks report a host that cannot answer
-  when: __health_info is reachable
+  when: __health_info is not unreachable
 
 - name: Read what each host's variables select
   quorate.swarm.swarm_plan:

@@ -15,6 +15,14 @@
   ignore_errors: true # noqa ignore-errors -- the history is optional
   when: inventory_hostname in health_result.swarms | map(attribute='host')
 
+- name: List the recovery points of the repository and its copies
+  quorate.swarm.swarm_recovery_point_info:
+    inspect: 0
+  register: __report_points
+  ignore_errors: true # noqa ignore-errors -- health has reported a repository that is invalid
+  run_once: true
+  when: health_result.swarms | selectattr('data') | list | length > 0
+
 - name: Lay out the page
   quorate.swarm.swarm_plan:
     operation: report

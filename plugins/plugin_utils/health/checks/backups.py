@@ -56,12 +56,17 @@ def check_archives(context: Context) -> Findings:
         remedy = "Correct the clocks, run quorate.swarm.backup, and delete these archives: retention will not"
         yield Finding("backup_from_future", "warning", what, remedy=remedy)
     if newest:
-        age = (now - moment(created_at(newest))) / 3600
-        if age > limit:
-            what = f"the newest valid archive is {age:.1f} hours old ({newest.path}); the limit is {limit:g} hours"
-            remedy = "Run quorate.swarm.backup, and find out why it has not run since"
-            yield Finding("backup_old", "warning", what, remedy=remedy)
+        yield from check_age(created_at(newest), newest.path, "backup", limit=limit, now=now)
     elif not future:
         invalid = sum(not archive.good for archive in context.archives)
         what = "the swarm has no valid archive" + (f" ({invalid} invalid)" if invalid else "")
         yield Finding("backup_missing", "error", what, remedy="Run quorate.swarm.backup")
+
+
+def check_age(created: str, place: str, playbook: str, *, limit: float, now: float) -> Findings:
+    """Check the newest archive, which that playbook has made. The limit is in hours, and 0 is none."""
+    age = (now - moment(created)) / 3600
+    if limit and age > limit:
+        what = f"the newest valid archive is {age:.1f} hours old ({place}); the limit is {limit:g} hours"
+        remedy = f"Run quorate.swarm.{playbook}, and find out why it has not run since"
+        yield Finding("backup_old", "warning", what, remedy=remedy)

@@ -13,8 +13,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Gap
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Flaw
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, VolumeHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 
 _BACK_UP = "Run quorate.swarm.backup_data"
 
@@ -28,20 +32,28 @@ def check_repository(data: DataHealth) -> Findings:
         yield Finding("recovery_point_incomplete", "warning", what.rstrip("."), remedy=f"Correct that. {_BACK_UP}")
 
 
-def check_backups(data: DataHealth, hours: float, now: float) -> Findings:
+def _unaccepted(kind: str, volumes: t.Iterable[VolumeHealth], accepted: AcceptedFindings) -> t.Iterator[VolumeHealth]:
+    """A finding on a volume is accepted for its node, or for all its services."""
+    for volume in volumes:
+        if not any(accepted.covers(kind, subject) for subject in (volume.hostname, ", ".join(volume.services))):
+            yield volume
+
+
+def check_backups(data: DataHealth, accepted: AcceptedFindings, hours: float, now: float) -> Findings:
     selected = [volume for volume in data.volumes if not volume.skipped and not data.problem]
-    missing = [volume for volume in selected if not volume.backup]
+    missing = [volume for volume in _unaccepted("data_backup_missing", selected, accepted) if not volume.backup]
     if missing:
         yield Finding("data_backup_missing", "warning", f"there is no backup of {_names(missing)}", remedy=_BACK_UP)
-    ages = [((now - moment(volume.backup.time)) / 3600, volume) for volume in selected if volume.backup]
+    watched = _unaccepted("data_backup_old", selected, accepted)
+    ages = [((now - moment(volume.backup.time)) / 3600, volume) for volume in watched if volume.backup]
     old = [f"{volume} ({age:.1f} hours)" for age, volume in ages if hours and age > hours]
     if old:
         what = f"the last backup is older than {hours:g} hours for {abridged(old)}"
         yield Finding("data_backup_old", "warning", what, remedy=f"{_BACK_UP}, and find out why it has not run since")
 
 
-def check_verifications(data: DataHealth, manager: str) -> Findings:
-    for volume in data.volumes:
+def check_verifications(data: DataHealth, accepted: AcceptedFindings, manager: str) -> Findings:
+    for volume in _unaccepted("data_verification_failed", data.volumes, accepted):
         last = volume.verification
         if last and last.result == "failed" and not volume.skipped:
             what = f"its copy in recovery point {last.point} failed the verification of {last.time}"
@@ -52,8 +64,39 @@ def check_verifications(data: DataHealth, manager: str) -> Findings:
             yield Finding("data_verification_failed", "error", what, str(volume), remedy=remedy)
 
 
-def check_selection(data: DataHealth) -> Findings:
-    overlooked = [volume for volume in data.volumes if volume.is_overlooked]
+def check_copies(backups: SwarmBackups) -> Findings:
+    """Name the known damage, and the copies that the newest backup did not take for good."""
+    if backups.damage:
+        remedy = "To see which points are affected, run quorate.swarm.list_backups"
+        yield Finding("data_repository_damaged", "error", backups.damage.rstrip("."), remedy=remedy)
+    point = backups.newest
+    if point is None:
+        return
+    # The other flaws follow from what another finding says.
+    for copy in (each for each in point.copies if each.flaw in (Flaw.SHRUNK, Flaw.STAND_IN)):
+        what = f"the copy of {point.describe(copy)} in recovery point {point.id} is suspect: {copy.suspect}"
+        selector = shlex.quote(f"volume/{copy.source}" if copy.kind == "volume" else copy.source)
+        remedy = (
+            "A restore takes the last good copy. Repair the service or its data, and back it up. If the data is as it "
+            f"should be: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
+        )
+        subject = min((use.service for use in copy.uses if not use.read_only), default=copy.source)
+        yield Finding("data_copy_suspect", "warning", what, subject, remedy=remedy)
+
+
+def check_selection(data: DataHealth, accepted: AcceptedFindings, unprotected: t.Sequence[DataItem]) -> Findings:
+    """`unprotected` are the bind mounts that `all` leaves out, although its user expects everything to be backed up."""
+    by_service = collections.defaultdict(list)
+    for item in unprotected:
+        for name in {use.service for use in item.writers}:
+            by_service[name].append(str(item))
+    for name, items in sorted(by_service.items()):
+        what = f"the service can write to data that is not backed up: {abridged(items)}"
+        remedy = "Set swarm_data_bind_mounts=true, or list the path in swarm_data_select or swarm_disposable_volumes"
+        yield Finding("bind_mount_not_selected", "warning", what, name, remedy=remedy)
+    named = {(item.node.id, item.data.source) for item in unprotected}
+    volumes = _unaccepted("data_not_selected", data.volumes, accepted)
+    overlooked = [each for each in volumes if each.is_overlooked and (each.node_id, each.source) not in named]
     if overlooked:
         remedy = (
             f"Select it with swarm_data_select or the service label {BACKUP}=true (bind mounts also need "

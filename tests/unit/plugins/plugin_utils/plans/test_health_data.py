@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Flaw, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
@@ -22,12 +23,13 @@ BACKED_UP = point(copy("data", use()))
 HEALTHY = {"cluster_id": "blue", "host": "m1", "summary": "swarm blue: healthy; leader m1"}
 
 
-def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), earlier=(), **options):
+def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), earlier=(), mounts=(), **options):
     """The health of a swarm whose service db has the volume data on m1, some hours after the backup."""
     service = database()
     service["Spec"]["Labels"] = {"quorate.swarm.backup": "true"} if labels is None else labels
+    service["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] += mounts
     infos = with_workloads(fleet(), [service], running("db", "m1"))
-    described = {"id": service["ID"], "replicas": [{"slot": 1, "node_id": "id-m1", "task": "task"}]}
+    described = {"id": service["ID"], "image": "db:1", "replicas": [{"slot": 1, "node_id": "id-m1", "task": "task"}]}
     for host, info in infos.items():
         info["data"] = {"services": [described], "volumes": [{"name": "data"}, *volumes] if host == "m1" else []}
     status = status or encode(BackupStatus({"blue": SwarmBackups(list(points), list(verified))}))
@@ -142,3 +144,66 @@ def test_data_in_use_that_is_not_selected(options, is_found):
 
 def test_an_invalid_selection_is_a_finding():
     assert findings(judged(BACKED_UP, swarm_data_select=["secret/key"])) == [("data_unchecked", "warning")]
+
+
+def status_of(**more):
+    return encode(BackupStatus({"blue": SwarmBackups([BACKED_UP], [], **more)}))
+
+
+def earlier_error(kind, what="", subject="blue"):
+    return [encode(Finding(kind, "error", what, subject, remedy="Look"))]
+
+
+@pytest.mark.parametrize(
+    ("archive_point", "hours", "expected"),
+    [(POINT, 1, []), (POINT, 27, ["backup_old"]), (POINT, -48, ["backup_missing"]), ("", 1, ["backup_missing"])],
+)
+def test_the_archive_of_a_point_counts(archive_point, hours, expected):
+    status = status_of(archive_point=archive_point)
+    result = judged(status=status, hours=hours, backup_hours=26, data_hours=0, earlier=earlier_error("backup_missing"))
+    assert list(dict(findings(result))) == expected
+    assert ("newest_archive_timestamp_seconds{" in result.metrics[0].text) is (expected != ["backup_missing"])
+
+
+@pytest.mark.parametrize(
+    ("error", "tag", "limitation", "is_offered"),
+    [
+        ("No such image: db:1", "db:1", "", True),
+        ("No such image: db:1", "db:0", "", False),
+        ("No such image: db:1", "db:1", "its digest is lost", False),
+        ("task: non-zero exit (1)", "db:1", "", False),
+    ],
+)
+def test_a_saved_image_is_offered_if_it_would_start_the_service(error, tag, limitation, is_offered):
+    saved = point(copy("data", use()), images=[SavedImage("sha256:1", "s", 1, [tag], ["db"], ["id-m1"], limitation)])
+    (finding,) = judged(saved, earlier=earlier_error("service_below_replicas", error, "db")).swarms[0].findings
+    assert ("quorate.swarm.restore_data -e restore_data=image/db" in finding.remedy) is is_offered
+
+
+def test_a_suspect_copy_and_known_damage_are_named():
+    emptied = dataclasses.replace(copy("data", use()), flaw=Flaw.SHRUNK, suspect="it is empty")
+    damage, suspect = judged(status=status_of(newest=point(emptied), damage="A pack is missing.")).swarms[0].findings
+    assert (damage.id, damage.severity, damage.what) == ("data_repository_damaged", "error", "A pack is missing")
+    assert (suspect.id, suspect.severity, suspect.object) == ("data_copy_suspect", "warning", "db")
+    assert "volume data of m1" in suspect.what and "backup_data_give_up=volume/data" in suspect.remedy
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ({"swarm_data_select": ["all"]}, [("bind_mount_not_selected", "warning")]),
+        ({"swarm_data_select": ["all"], "swarm_disposable_volumes": ["/srv/uploads"]}, []),
+        ({}, [("data_not_selected", "info")]),
+    ],
+)
+def test_a_writable_bind_mount_that_all_leaves_out_is_a_warning(options, expected):
+    mount = {"Type": "bind", "Source": "/srv/uploads", "Target": "/uploads"}
+    assert findings(judged(BACKED_UP, mounts=[mount], **options)) == expected
+
+
+@pytest.mark.parametrize(("name", "is_accepted"), [("db", True), ("m1", True), ("wiki", False)])
+def test_findings_on_a_volume_are_accepted_for_its_service_or_node(name, is_accepted):
+    kinds = ["data_verification_failed", "data_backup_old"]
+    accepted = [f"{kind}:{name}" for kind in kinds]
+    result = judged(BACKED_UP, verified=[verification("failed")], hours=99, swarm_accepted_findings=accepted)
+    assert list(dict(findings(result))) == ([] if is_accepted else kinds)

@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Revise the findings that were made before the recovery points were read. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_causes import MISSING_IMAGE
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import is_image_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.backups import check_age
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
+
+
+def counting_archive_of(point_id: str, health: SwarmHealth, *, limit: float, now: float) -> Findings:
+    """The findings of a swarm, given that this recovery point has an archive. The limit is health_backup_hours."""
+    created = created_of(point_id)
+    if created <= (health.newest_archive.created if health.newest_archive else ""):
+        yield from health.findings
+        return
+    for finding in health.findings:
+        if finding.id == "swarm_replaced":  # a backup shows that the new swarm is intended
+            yield dataclasses.replace(finding, severity="info")
+        elif finding.id not in ("backup_missing", "backup_old"):
+            yield finding
+    yield from check_age(created, f"recovery point {point_id}", "backup_data", limit=limit, now=now)
+
+
+def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest: Point) -> Finding:
+    """If a service lacks an image that `latest` can restore, start the remedy with that."""
+    name = finding.object
+    if name not in services or not re.search(MISSING_IMAGE, finding.what):
+        return finding
+    reference = services[name].facts.image
+    for image in latest.images_of.get(name, ()):
+        if is_image_of(image, reference) and not image.limitation:
+            command = f"ansible-playbook quorate.swarm.restore_data -e restore_data={shlex.quote(f'image/{name}')}"
+            remedy = (
+                f"A recovery point has this image. To restore it and no data: {command}. Otherwise: {finding.remedy}"
+            )
+            return dataclasses.replace(finding, remedy=remedy)
+    return finding

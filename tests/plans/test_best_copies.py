@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import tempfile
 import time
 from unittest import mock
 
@@ -18,6 +19,7 @@ from test_plans import Site
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence
 
 QUEUE = {"restore_data": "service/queue", "restore_data_confirmed": True}
 
@@ -54,6 +56,7 @@ def verify(site, options, monkeypatch, results):
         result = DataVerifyResult(not any(found), [TrialResult(each or "checked", each or "") for each in found], [])
         return {**encode(result), "ansible_loop_var": "__verify_backup_swarm"}  # the interpreter does not add it
 
+    monkeypatch.setattr(evidence, "temporary_directory", lambda: tempfile.mkdtemp(dir=site.world.folder))
     monkeypatch.setitem(simulated_modules.MODULES, "swarm_data_verify", trials)
     return Run(site.world, "verify_backup", {**options, "verify_backup_data": True})
 

@@ -232,7 +232,7 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
         return []
     return [
         f"WARNING: swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
-        f"will run backup_data with this inventory. To add one, run this command again with "
+        "will store them for this inventory. To add one, repeat your arguments with: ansible-playbook quorate.swarm.schedule "
         f"-e schedule_playbook={_BACKUP_DATA} -e schedule_name={options.name}-data"
     ]
 

@@ -14,7 +14,7 @@ version_added: 1.0.0
 description:
   - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - A recovery point is a manifest that ties the snapshots of volumes, dumps and images to a raft archive.
-  - The repository is C(swarm_data_repository), and the point to read is C(swarm_recovery_point), by default the latest complete one.
+  - The repository is C(swarm_data_repository), and the point to read is C(swarm_recovery_point), by default V(latest).
   - With C(swarm_data_use_copy), all steps but V(prepare), V(store) and V(copy) use that copy instead.
 requirements:
   - restic 0.14 or newer, on the controller
@@ -37,7 +37,7 @@ options:
       - V(copy) brings each entry of C(swarm_data_copies) up to date with the swarm of O(manifest). If one fails, the task
         returns its problems and succeeds.
       - V(read) returns a point and the list of all points of its swarm. Unless it is named by its ID, the point also has the
-        newest complete copies of the data that it did not select.
+        newest good copies of all data.
       - V(read_each) returns a point of each swarm, with its raft archive.
       - V(read_part) reads the next of O(parts) of the whole repository.
       - V(record) adds O(records) to the verification records. If that fails, the task returns RV(problems) and succeeds.
@@ -123,7 +123,7 @@ problems:
   elements: str
 swarms:
   description:
-    - By cluster ID, C(points) with the newest manifest and the newest complete one, and C(verified) with the entries of the
+    - By cluster ID, C(points) with the newest manifest and what V(latest) would restore, and C(verified) with the entries of the
       verification record. C(problem) and C(record_problem) say why either could not be read.
   returned: with V(status)
   type: dict
@@ -141,6 +141,8 @@ parts: {description: The number of parts., returned: with V(read_part), type: in
 problem: {description: The damage that was found., returned: with V(read_part), type: str, version_added: 1.1.0}
 warning: {description: Why the part was not recorded., returned: with V(read_part), type: str, version_added: 1.1.0}
 ledgers: {description: "By cluster ID, the data that the points of a swarm have together.", returned: with V(prepare), type: dict}
+reviews: {description: "By cluster ID, what new copies are compared with.", returned: with V(prepare), type: dict, version_added: 1.2.0}
+damage: {description: "Known damage of the repository, and its repair.", returned: with V(store), type: str, version_added: 1.2.0}
 notes: {description: Warnings on points that could not be read., returned: with V(prepare), type: list, elements: str}
 removed: {description: IDs of the points that were removed., returned: with V(store) and V(remove), type: list, elements: str}
 last_copies: {description: The removed data of which no other point has a copy., returned: with V(remove), type: list, elements: str}

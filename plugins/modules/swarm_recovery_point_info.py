@@ -57,6 +57,7 @@ repositories:
   contains:
     name: {description: "Its name, or its address without credentials.", type: str}
     problems: {description: What could not be read., type: list, elements: str}
+    damage: {description: "Its known damage, with the commands that repair it.", type: str, version_added: 1.2.0}
     points:
       description: Its recovery points, newest first.
       type: list
@@ -69,6 +70,7 @@ repositories:
         size: {description: Bytes of content before deduplication. Null if unknown., type: int}
         content: {description: "Its volumes, bind mounts, archive and images. Empty if unknown.", type: list, elements: str}
         problem: {description: Why it is incomplete or damaged., type: str}
+        suspect: {description: Its suspect copies., type: list, elements: str, version_added: 1.2.0}
         verification:
           description: The C(time) of its last verification, the number of C(copies), and those that C(failed). Null if none is recorded.
           type: dict

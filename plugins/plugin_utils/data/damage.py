@@ -61,7 +61,8 @@ class Damage:
         names = point.names_of(self.by_point(point.cluster_id).get(point.id, ()))
         if names:
             return [f"The repository had lost content of {abridged(names)} when this point was stored."]
-        return ["It may rest on packs that the repository had lost when it was stored."] if self.spreads else []
+        is_possible = self.spreads or (self and not self.snapshots)
+        return ["It may rest on packs that the repository had lost when it was stored."] if is_possible else []
 
     def describe(self, repository: Repository) -> str:
         """With the commands that repair it; empty without damage."""
@@ -95,6 +96,9 @@ class Damage:
         )
 
     def _removal(self, repository: Repository) -> t.Iterator[str]:
+        if not self.snapshots:
+            yield "restic could not tell which points are affected. Verify the newest one with quorate.swarm.verify_backup."
+            return
         yield "New points are not affected, and the other copies in the affected points can still be restored."
         copy = f" -e swarm_data_use_copy={shlex.quote(repository.label)}" if repository.is_copy else ""
         for cluster_id in sorted({each.cluster_id for each in self.snapshots}):

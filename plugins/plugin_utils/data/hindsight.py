@@ -99,9 +99,9 @@ def _has_lived_on(point: Point, copy: Copy, standing: Standing) -> bool:
 
 
 def with_verifications(review: Review, results: t.Iterable[tuple[str, Verified]]) -> Review:
-    """Each result comes with the lineage of its copy. Of several for one copy, the last counts."""
+    """Each result comes with the lineage of its copy. The record keeps a failure until that very test passes."""
     standings = dict(review.data)
-    for lineage, each in sorted(results, key=lambda result: result[1].time):
+    for lineage, each in sorted(results, key=lambda result: result[1].result == "failed"):
         standing = standings.get(lineage, Standing())
         if each.result == "failed":
             standings[lineage] = dataclasses.replace(standing, failed=sorted({*standing.failed, each.point}))

@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.hindsight impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, Review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import ARCHIVE, Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_store import VerificationStore
 
 
@@ -64,7 +64,10 @@ def _with_lineages(
 ) -> t.Iterator[tuple[str, Verified]]:
     by_point = collections.defaultdict(list)
     for each in verified:
-        by_point[each.point].append(each)
+        if each.kind == ARCHIVE:
+            yield ARCHIVE, each
+        else:
+            by_point[each.point].append(each)
     for point in _readable(catalog, (one for one in listed if one.id in by_point)):
         namesakes = collections.defaultdict(list)
         for copy in point.copies:

@@ -186,7 +186,7 @@ class Standing:
 class Review:
     """What is known of the quality of a swarm's copies. Each backup continues that of the previous point."""
 
-    data: dict[str, Standing] = dataclasses.field(default_factory=dict)  #: by lineage
+    data: dict[str, Standing] = dataclasses.field(default_factory=dict)  #: by lineage, or `archive`
     version: int = 1
 
 
@@ -228,7 +228,7 @@ class Point:
             version = document["version"]
             if version not in (1, VERSION):
                 cause = f"it has version {version}, and this release reads versions 1 and {VERSION}"
-                raise BadArchive(attempted, cause, "Use the release of quorate.swarm that wrote it")
+                raise BadArchive(attempted, cause, "Use the release of quorate.swarm that wrote it", version=version)
             point = decode(cls, document, "manifest")
             return _completed(point) if version == 1 else point
         except (ValueError, TypeError, KeyError, BadResult) as error:

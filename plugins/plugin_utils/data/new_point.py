@@ -75,7 +75,7 @@ class NewPoint:
     @property
     def is_empty(self) -> bool:
         """Whether nothing is selected, not even data that is missing."""
-        failures = self.selection.failures or self.images.failures or self._conflicts
+        failures = self.selection.failures or self.selection.doubtful_nodes or self.images.failures or self._conflicts
         return not (self.busy_nodes or failures or self.selection.has_selected_mounts)
 
     @property

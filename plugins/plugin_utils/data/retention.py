@@ -23,15 +23,22 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention im
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Flaw, Point, Standing, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+    Copy,
+    Flaw,
+    Point,
+    Standing,
+    created_of,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import ARCHIVE
 
 #: What a point has: the lineages of its copies, and the following.
 Contents = t.FrozenSet[str]
-_POINT, _ARCHIVE, _IMAGE = "point", "archive", "image:"
+_POINT, _IMAGE = "point", "image:"
 #: Begins an entry `LINEAGE:PATTERN` for paths that a copy lacks.
 _EXCLUDED = "excluded:"
-#: Each begins an entry with the lineage of a copy: a suspect one, one that was made together with such, an emptied spool.
+#: Each begins an entry with the lineage of a copy: a suspect one, one whose companion is suspect or missing, an emptied spool.
 _SUSPECT, _COMPANION, _DRAINED = "suspect:", "companion:", "drained:"
 _REMARKS = (_EXCLUDED, _SUSPECT, _COMPANION, _DRAINED)
 #: Seconds after which a backup that has stored no point is taken for dead.
@@ -43,9 +50,25 @@ def contents_of(point: Point, judgement: Judgement | None = None) -> Contents:
     """Without a judgement, it has only the flaws that were known when the point was stored."""
     remarks = [f"{_EXCLUDED}{copy.lineage}:{pattern}" for copy in point.copies for pattern in copy.excludes]
     remarks += [_DRAINED + copy.lineage for copy in point.copies if copy.is_drained]
-    for lineage, doubt in (judgement or Judgement()).doubts(point).items():
+    remarks += [_COMPANION + copy.lineage for copy in _without_companions(point)]
+    judgement = judgement or Judgement()
+    if (ARCHIVE, Flaw.FAILED) in judgement.hindsight(point.id):
+        remarks.append(_SUSPECT + ARCHIVE)
+    for lineage, doubt in judgement.doubts(point).items():
         remarks.append((_COMPANION if doubt.flaw is Flaw.COMPANION else _SUSPECT) + lineage)
     return frozenset({_POINT, *other_contents(point), *(copy.lineage for copy in point.copies), *remarks})
+
+
+def _without_companions(point: Point) -> list[Copy]:
+    """The copies of tasks whose other data is missing from an incomplete point."""
+    if point.is_complete or not point.ledger:
+        return []
+    stored = {copy.lineage for copy in point.copies}
+    claims = (claim for each in point.ledger.data if each.lineage not in stored for claim in each.claims)
+    tasks = {(claim.service, slot) for claim in claims for slot in claim.slots}
+    return [
+        copy for copy in point.copies if any((use.service, slot) in tasks for use in copy.uses for slot in use.slots)
+    ]
 
 
 def is_full_and_good(contents: Contents, lineage: str) -> bool:
@@ -72,14 +95,14 @@ def _excludes(contents: Contents) -> t.Mapping[str, t.AbstractSet[str]]:
 def other_contents(point: Point) -> dict[str, str]:
     """Its archive and its images, each in words."""
     images = [_IMAGE + name for image in point.images for name in image.services]
-    return {item: describe(item, {}) for item in ([_ARCHIVE, *images] if point.archive else images)}
+    return {item: describe(item, {}) for item in ([ARCHIVE, *images] if point.archive else images)}
 
 
 def describe(item: str, names: t.Mapping[str, str]) -> str:
     """An entry of the contents in words, given the names of lineages."""
     if item.startswith(_IMAGE):
         return f"the image of {item.removeprefix(_IMAGE)}"
-    return "the swarm's state" if item == _ARCHIVE else names.get(item, "data that the swarm no longer has")
+    return "the swarm's state" if item == ARCHIVE else names.get(item, "data that the swarm no longer has")
 
 
 def digest_of(contents: Contents) -> str:

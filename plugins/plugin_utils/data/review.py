@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     created_of,
     size_text,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import ARCHIVE
 
 #: A copy has shrunk drastically if the earlier one had at least these bytes, and at most this share of them is left.
 _DRASTIC = ((100, 0.0), (10_000, 0.01), (1_000_000, 0.2))
@@ -60,7 +61,8 @@ def reviewed(point: Point, before: Review, observed: t.Mapping[str, Doubt], acce
         judged, standings[copy.lineage] = _compared(point, copy, standing, doubt)
         copies.append(judged)
     if point.ledger:
-        standings = {each.lineage: standings[each.lineage] for each in point.ledger.data if each.lineage in standings}
+        known = {ARCHIVE, *(each.lineage for each in point.ledger.data)}
+        standings = {lineage: each for lineage, each in standings.items() if lineage in known}
     return dataclasses.replace(point, copies=copies, review=Review(standings))
 
 

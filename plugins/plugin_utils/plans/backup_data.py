@@ -73,6 +73,9 @@ class BackupDataPlan(Plan):
     managers: dict[str, str]  #: the cluster ID of each manager that is archived
     directory: str  #: where it keeps that archive
     run: Run
+    searches: dict[str, list[str]] = dataclasses.field(
+        default_factory=dict
+    )  #: the bind mounts that each host looks for
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -152,6 +155,7 @@ def plan(play: Play) -> BackupDataPlan:
     decided = BackupDataPlan(managers={}, directory=point_directory(play.shared.swarm_backup_directory), run=run)
     for point in (each for each in points if not each.is_empty):
         decided.managers[point.manager] = point.cluster_id
+        decided.searches.update(point.selection.searches)
         decided.lines += plan_lines(point)
     return decided
 
@@ -172,7 +176,15 @@ def _unmatched(points: t.Sequence[NewPoint]) -> list[str]:
     return [problem for problem, is_matched in matches.items() if not is_matched]
 
 
-@PLANNER.phase(required=["__backup_data_info", "__backup_data_settings", "__backup_data_plan", "__backup_data_opened"])
+@PLANNER.phase(
+    required=[
+        "__backup_data_info",
+        "__backup_data_settings",
+        "__backup_data_plan",
+        "__backup_data_searched",
+        "__backup_data_opened",
+    ]
+)
 def transfers(play: Play) -> TransfersPlan:
     """Give each node its work, now that the repository tells which data continues which."""
     decided = TransfersPlan()
@@ -186,6 +198,7 @@ def transfers(play: Play) -> TransfersPlan:
         "__backup_data_info",
         "__backup_data_settings",
         "__backup_data_plan",
+        "__backup_data_searched",
         "__backup_data_opened",
         "__backup_data_archived",
         "__backup_data_fetched",
@@ -220,6 +233,7 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
         "__backup_data_info",
         "__backup_data_settings",
         "__backup_data_plan",
+        "__backup_data_searched",
         "__backup_data_opened",
         "__backup_data_archived",
         "__backup_data_saved",

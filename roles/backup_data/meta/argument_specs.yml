@@ -24,6 +24,7 @@ argument_specs:
           - Lost or left-behind data that should no longer fail the run. Give it as comma-separated C(volume/NAME),
             C(service/NAME), C(stack/NAME) or host paths. Set it with C(-e) for one run.
           - The newest copy of that data stays in the repository.
+          - It also accepts a suspect copy of the named data as good. Retention may then remove the older copies.
         type: list
         elements: str
         default: []

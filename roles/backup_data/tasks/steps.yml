@@ -21,6 +21,14 @@
   register: __backup_data_plan
   run_once: true
 
+- name: Look for the bind mounts of services without a task
+  quorate.swarm.swarm_storage_info:
+    paths: "{{ __backup_data_plan.searches[inventory_hostname] }}"
+  register: __backup_data_searched
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- data that was not found is named at the end
+  when: inventory_hostname in __backup_data_plan.searches
+
 - name: Open the repository
   quorate.swarm.swarm_recovery_point:
     step: prepare

@@ -218,6 +218,32 @@ def test_the_last_point_stays_in_which_all_volumes_of_a_task_are_good(swarm):
     assert (flaws(swarm), flaws(swarm, "wal")) == ("good shrunk companion", "good companion shrunk")
 
 
+@pytest.mark.parametrize("seed", range(5))
+def test_retention_never_changes_what_latest_takes(tmp_path, seed):
+    """Compared with a repository that keeps everything. No point is complete."""
+    taken = []
+    for rules in (LAST_1, {}):
+        chance, swarm, own = random.Random(seed), History(tmp_path), []
+        swarm.run("wiki", "m1")
+        swarm.run("db", "w1")
+        swarm.apps["db"], swarm.data["w1"]["wal"] = app("db", "db", mount("wal", "/wal")), Stored("log")
+        swarm.back_up(keep=rules, fails=["wiki"])
+        for dummy in range(12):
+            swarm.data["w1"][chance.choice(["db", "wal"])].size = chance.choice([0, MB, MB])
+            swarm.back_up(keep=rules, fails=[chance.choice(["wiki", "db", "wal"])])
+            own.append(swarm.read().snapshots)
+        taken.append(own)
+    assert taken[0] == taken[1]
+
+
+def test_an_archive_that_fails_verification_keeps_the_one_before(swarm):
+    good, bad = nights(swarm, MB, MB, keep={"keep_last": 2})
+    entry = Verified("", "", "archive", "drill", bad.created, bad.id, "failed")
+    VerificationStore(swarm.catalog().repository).add(VerificationRecord("blue", [entry]), swarm.staging)
+    nights(swarm, MB, MB, MB, keep={"keep_last": 2})
+    assert good.id in swarm.ids()
+
+
 def test_the_list_names_suspect_copies(swarm, monkeypatch):
     full = nights(swarm, MB, 0, 0)[0]
     monkeypatch.setattr(f"{type(swarm.catalog()).__module__}.require_restic", lambda where: None)

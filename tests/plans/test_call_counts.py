@@ -33,7 +33,7 @@ EXPECTED = {
     "backup_data": (
         "backup_data",
         CASES["backup_data"],
-        22,
+        23,
         {"archive_fetch": 1, "backup": 1, "data_backup": 2, "info": 8},
     ),
     "health": ("health", one_swarm(), 12, {"backup_info": 3, "info": 3}),

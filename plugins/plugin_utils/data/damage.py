@@ -44,9 +44,14 @@ class Damage:
         return bool(self.found)
 
     @property
-    def spreads(self) -> bool:
-        """Whether new snapshots may rest on it: restic does not upload what the index promises."""
+    def _misleads_index(self) -> bool:
+        """restic does not upload what the index promises."""
         return bool(self.missing_packs or self.corrupt_packs)
+
+    @property
+    def spreads(self) -> bool:
+        """Whether any new snapshot may rest on it, also one that it does not name."""
+        return self._misleads_index or bool(self and not self.snapshots)
 
     def by_point(self, cluster_id: str) -> dict[str, set[str]]:
         """The damaged snapshots of one swarm."""
@@ -61,8 +66,7 @@ class Damage:
         names = point.names_of(self.by_point(point.cluster_id).get(point.id, ()))
         if names:
             return [f"The repository had lost content of {abridged(names)} when this point was stored."]
-        is_possible = self.spreads or (self and not self.snapshots)
-        return ["It may rest on packs that the repository had lost when it was stored."] if is_possible else []
+        return ["It may rest on packs that the repository had lost when it was stored."] if self.spreads else []
 
     def describe(self, repository: Repository) -> str:
         """With the commands that repair it; empty without damage."""
@@ -75,7 +79,7 @@ class Damage:
         }
         parts = [f"The repository {repository.label} is DAMAGED (found at {self.found}), so retention is suspended."]
         parts += [f"{title}: {abridged(names)}." for title, names in facts.items() if names]
-        return " ".join([*parts, *(self._repair(repository) if self.spreads else self._removal(repository))])
+        return " ".join([*parts, *(self._repair(repository) if self._misleads_index else self._removal(repository))])
 
     def _repair(self, repository: Repository) -> t.Iterator[str]:
         yield "If you have intact copies of these files, put them back."

@@ -18,6 +18,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     Standing,
 )
 
+#: In place of the slots of a service without tasks.
+_STOPPED = -1
+
 
 @dataclasses.dataclass(frozen=True)
 class Judgement:
@@ -73,5 +76,5 @@ def _ties(copy: Copy) -> set[str]:
     if copy.method != "pause":
         return {copy.snapshot} if copy.method == "dump" else set()
     writers = (use for use in copy.uses if not use.read_only)
-    tasks = {f"{copy.node_id}/{use.service}/{slot}" for use in writers for slot in use.slots or ["stopped"]}
+    tasks = {f"{copy.node_id}/{use.service}/{slot}" for use in writers for slot in use.slots or [_STOPPED]}
     return {*tasks, f"{copy.node_id}/{copy.group}"} if copy.group else tasks

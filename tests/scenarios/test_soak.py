@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One short history of the soak: a recovery point, an unconfirmed restore of its data, and the real one."""
+"""One short history of the soak: a recovery point, an unconfirmed restore of its data, the real one, and `health`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SOAK = Path(__file__).resolve().parents[1] / "soak"
 
 @pytest.mark.essential
 def test_a_short_history_keeps_the_promises(tmp_path: Path) -> None:
-    command = [sys.executable, str(SOAK), "--seeds=890", "--only=restore_data", f"--results={tmp_path}"]
+    command = [sys.executable, str(SOAK), "--seeds=45143", "--length=1", f"--results={tmp_path}"]
     run = subprocess.run(command, capture_output=True, text=True, check=False)
     assert run.returncode == 0, run.stdout + run.stderr
-    assert "1 seeds, 3 playbook runs, 0 violations" in run.stdout
+    assert "1 seeds, 4 playbook runs, 0 violations" in run.stdout

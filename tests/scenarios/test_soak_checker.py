@@ -19,18 +19,19 @@ TESTS = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(TESTS))
 
 from soak import promises  # noqa: E402
-from soak.episodes import EPISODES  # noqa: E402
-from soak.history import generate  # noqa: E402
-from soak.promises import CUT, DOWN, LEFT, LOST, Problem, Run, Violation  # noqa: E402
-from soak.records import Copy, Ledger, Record, copies_in  # noqa: E402
-from soak.stacks import LAYOUTS, Service  # noqa: E402
+from soak.excuses import Circumstances  # noqa: E402
+from soak.problems import ALTERED, CUT, DOWN, LEFT, LOST, Problem, task_problems  # noqa: E402
+from soak.promises import Run, Violation  # noqa: E402
+from soak.records import Copy, JobRun, Ledger, Record, copies_in  # noqa: E402
+from soak.services import Intent, Kind, Mount, Service  # noqa: E402
 from soak.state import Machine, State, Swarm, Task  # noqa: E402
 
 pytestmark = pytest.mark.essential
 
 OLD, NEW = "a" * 12, "b" * 12
 STREAM = "shop_db.1:/data"
-DATABASE = Service("shop_db", ({"Target": "/data"},))
+DATABASE = Service("shop_db", (Mount(Kind.BIND, "/srv/db"),))
+ORDINARY = Circumstances({"shop_db": DATABASE}, ["m1", "w1"])
 DUE = Record(STREAM, 2, OLD)
 OWN, CONTINUED, FRESH = Copy(STREAM, (OLD, OLD)), Copy(STREAM, (OLD, OLD, NEW)), Copy(STREAM, (NEW, NEW, NEW))
 MOVED = Problem(LEFT, "shop_db", "1", "", ("w1",))
@@ -43,8 +44,8 @@ def numbers(violations: Iterable[Violation]) -> list[int]:
 def state_with(read: Copy | None, on_worker: Iterable[Copy] = ()) -> State:
     """The task runs on m1, and reads this copy."""
     tasks = (Task("shop_db", "1", "m1", NEW, {STREAM: read}),) if read else ()
-    manager = Machine("m1", "manager", tasks=tasks, copies=(read,) if read else ())
-    return State({"m1": manager, "w1": Machine("w1", "worker", copies=tuple(on_worker))})
+    manager = Machine("m1", "manager", tasks=tasks, directories={"/srv/db": [read] if read else []})
+    return State({"m1": manager, "w1": Machine("w1", "worker", directories={"/srv/db": list(on_worker)})})
 
 
 def swarm_with(node: dict[str, Any] | None = None, secrets: Iterable[str] = (), **spec: Any) -> State:
@@ -89,7 +90,7 @@ def test_only_acknowledgements_of_the_own_data_are_due() -> None:
     ],
 )
 def test_a_task_must_continue_its_own_data(state: State, expected: list[object]) -> None:
-    found = promises.task_problems(state, [DATABASE], ["m1", "w1"], {STREAM: DUE})
+    found = task_problems(state, [DATABASE], ["m1", "w1"], {STREAM: DUE})
     assert [(problem.kind, problem.hosts) for problem in found] == expected
 
 
@@ -123,13 +124,14 @@ def test_a_rehearsal_must_change_nothing(after: State) -> None:
 def test_exit_0_needs_a_warning_that_names_the_service_and_its_data(
     status: int, output: str, expected: list[int]
 ) -> None:
-    assert numbers(promises.applications_work(Run("maintain", status, output), [], [MOVED], ())) == expected
+    deployed = replace(ORDINARY, was_deployed=True)
+    assert numbers(promises.applications_work(Run("maintain", status, output), deployed, [MOVED], ())) == expected
 
 
 def test_an_old_problem_counts_only_if_the_run_was_asked_to_solve_it() -> None:
     run = Run("restore_data", 0, "")
-    assert not numbers(promises.applications_work(run, [MOVED], [MOVED], ()))
-    assert numbers(promises.applications_work(run, [MOVED], [MOVED], ["shop_db"])) == [2]
+    assert not numbers(promises.applications_work(run, replace(ORDINARY, before=[MOVED]), [MOVED], ()))
+    assert numbers(promises.applications_work(run, replace(ORDINARY, before=[MOVED]), [MOVED], ["shop_db"])) == [2]
 
 
 def test_a_closed_port_must_be_named() -> None:
@@ -142,8 +144,10 @@ def test_a_closed_port_must_be_named() -> None:
 
 @pytest.mark.parametrize("problem", [MOVED, Problem(DOWN, "shop_db", "1", ""), Problem(CUT, "mesh", "", "", ("w1",))])
 def test_health_must_fail_and_name_the_problem(problem: Problem) -> None:
+    state = state_with(None if problem.kind == DOWN else FRESH)
+
     def judged(status: int, output: str) -> list[int]:
-        return numbers(promises.health_tells(Run("health", status, output), [problem], [problem], state_with(None)))
+        return numbers(promises.health_tells(Run("health", status, output), [problem], [problem], state))
 
     assert judged(0, "WARNING shop_db w1") == [3]
     assert judged(2, "ERROR something else") == [3]
@@ -161,7 +165,9 @@ def test_health_must_fail_and_name_the_problem(problem: Problem) -> None:
 )
 def test_a_broken_link_is_named_by_its_service_or_both_hosts(output: str, is_named: bool) -> None:
     cut = Problem(CUT, "mesh", "w1>m1", "", ("w1", "m1"))
-    assert numbers(promises.applications_work(Run("restore", 0, output), [], [cut], [])) == [2] * (not is_named)
+    assert numbers(promises.health_tells(Run("health", 2, output), [cut], [cut], state_with(None))) == [3] * (
+        not is_named
+    )
 
 
 def test_health_must_fail_for_lost_data_only_if_a_point_has_it() -> None:
@@ -195,7 +201,7 @@ def test_a_replaced_state_must_be_set_aside() -> None:
 )
 def test_a_temporary_change_must_not_stay(state: State) -> None:
     left = promises.leftovers(state, {"shop_db": DATABASE}, ())
-    assert numbers(promises.leaves_nothing(Run("backup", 0, ""), left)) == [6]
+    assert numbers(promises.leaves_nothing(Run("backup", 0, "WARNING: shop_db, w1"), ORDINARY, left)) == [6]
     assert numbers(promises.overlap_is_harmless([], left)) == [7]
     assert not promises.leftovers(swarm_with(), {"shop_db": DATABASE}, ())
 
@@ -227,11 +233,113 @@ def test_remedies_are_cut_out_of_their_sentences_and_judged() -> None:
     assert not numbers(promises.remedy_is_safe(commands[0], [MOVED], [MOVED]))
 
 
-def test_the_default_seeds_have_every_episode_and_layout() -> None:
-    histories = [generate(seed) for seed in range(1, 31)]
-    assert histories == [generate(seed) for seed in range(1, 31)]
-    assert {name for history in histories for name, dummy in history.episodes} == set(EPISODES)
-    assert {service.stack for history in histories for service in history.services} >= set(LAYOUTS)
+def test_an_overwritten_file_has_the_turns_of_its_writers() -> None:
+    assert copies_in(f"state {STREAM} {OLD}:2 {NEW}:3\n    ".encode()) == [CONTINUED]
+
+
+@pytest.mark.parametrize(
+    ("kind", "history", "is_excused"),
+    [
+        (DOWN, {}, False),
+        (DOWN, {"cut_off": ["shop_db"]}, True),
+        (DOWN, {"cut_off": ["shop_db"], "repaired": ["shop_db"]}, False),
+        (DOWN, {"services": {"shop_db": replace(DATABASE, pin="id", homes=("w2",))}}, True),
+        (LEFT, {}, False),
+        (LEFT, {"cut_off": ["shop_db"]}, False),
+        (LEFT, {"before": [MOVED]}, True),
+        (LEFT, {"before": [MOVED], "repaired": ["shop_db"]}, False),
+        (LOST, {"before": [MOVED]}, False),
+        (CUT, {}, False),
+        (ALTERED, {}, False),
+    ],
+)
+def test_a_warning_excuses_only_the_unavoidable(kind: str, history: dict[str, Any], is_excused: bool) -> None:
+    run, problem = Run("restore", 0, "WARNING: shop_db, w1"), replace(MOVED, kind=kind)
+    found = promises.applications_work(run, replace(ORDINARY, **history), [problem], ["shop_db"])
+    assert numbers(found) == [2] * (not is_excused)
+
+
+@pytest.mark.parametrize(("directory", "expected"), [("/srv/db", []), ("/srv/db.before-move", [LEFT])])
+def test_a_finished_job_needs_its_data_but_no_task(directory: str, expected: list[str]) -> None:
+    state = with_manager(state_with(None), directories={directory: [OWN]})
+    found = task_problems(state, [replace(DATABASE, intent=Intent.FINISHED)], ["m1"], {STREAM: DUE})
+    assert [problem.kind for problem in found] == expected
+
+
+@pytest.mark.parametrize(
+    ("provided", "spooled", "expected"), [({"/site"}, 2, []), (set(), 1, [ALTERED]), ({"/site"}, 3, [ALTERED])]
+)
+def test_a_task_needs_what_it_reads_and_not_what_it_deleted(
+    provided: set[str], spooled: int, expected: list[str]
+) -> None:
+    service = replace(DATABASE, mounts=(*DATABASE.mounts, Mount(Kind.PROVIDED, "/srv", "/site")))
+    state = state_with(CONTINUED)
+    state = with_manager(state, tasks=(replace(state.tasks[0], provided=frozenset(provided), spooled=spooled),))
+    assert [problem.kind for problem in task_problems(state, [service], ["m1"], {STREAM: DUE})] == expected
+
+
+@pytest.mark.parametrize(
+    ("read", "elsewhere", "status", "expected"),
+    [(CONTINUED, OWN, 0, []), (OWN, CONTINUED, 2, [5]), (OWN, FRESH, 0, [2]), (OWN, FRESH, 2, [])],
+)
+def test_a_move_keeps_acknowledged_writes(read: Copy, elsewhere: Copy, status: int, expected: list[int]) -> None:
+    run, state = Run("move_data", status, "WARNING: shop_db, w1"), state_with(read, [elsewhere])
+    assert numbers(promises.move_keeps_writes(run, {STREAM: DUE}, [CONTINUED.last], state)) == expected
+
+
+def test_another_operation_must_leave_the_hold_of_a_move() -> None:
+    hold = [("shop_db", "has the label quorate.swarm.hold")]
+    assert numbers(promises.leaves_move_alone(hold, [])) == [7]
+    assert not numbers(promises.leaves_move_alone(hold, hold))
+
+
+def test_omitted_data_needs_a_warning() -> None:
+    assert numbers(promises.omissions_are_named(Run("backup_data", 0, "Skipped /srv/db"), ["/srv/db"])) == [4]
+    assert not numbers(promises.omissions_are_named(Run("backup_data", 0, "WARNING: /srv/db"), ["/srv/db"]))
+
+
+def test_latest_must_have_the_newest_data_and_archive() -> None:
+    assert numbers(promises.latest_is_newest([OWN], [CONTINUED.last])) == [10]
+    assert not numbers(promises.latest_is_newest([CONTINUED], [CONTINUED.last]))
+    specs = {"shop_db": replace(DATABASE, revision=1).spec("", {})}
+    assert numbers(promises.archive_is_newest(specs, {"shop_db": 2})) == [10]
+    assert not numbers(promises.archive_is_newest(specs, {"shop_db": 1}))
+
+
+@pytest.mark.parametrize(
+    ("output", "accepted", "unavoidable", "expected"),
+    [
+        ("WARNING: seed will run again", [], [], [11]),
+        ("WARNING: seed has no task", [], ["seed"], [11]),
+        ("WARNING: seed will run again", [], ["seed"], []),
+        ("", ["seed"], [], []),
+    ],
+)
+def test_a_finished_job_runs_again_only_with_consent(
+    output: str, accepted: list[str], unavoidable: list[str], expected: list[int]
+) -> None:
+    assert numbers(promises.jobs_stay_finished(Run("restore", 0, output), ["seed"], accepted, unavoidable)) == expected
+
+
+@pytest.mark.parametrize(("replicas", "host", "expected"), [(1, "w1", ["seed"]), (0, "m1", ["seed"]), (0, "w1", [])])
+def test_only_a_global_job_has_a_first_run_on_each_host(replicas: int, host: str, expected: list[str]) -> None:
+    services = {"seed": Service("seed", intent=Intent.FINISHED, replicas=replicas)}
+    assert promises.reruns([JobRun("seed", "m1", OLD)], [JobRun("seed", host, NEW)], services) == expected
+
+
+@pytest.mark.parametrize(
+    ("status", "output", "expected"),
+    [
+        (0, "WARNING seed", []),
+        (2, "  ERROR down (crasher)\n  WARNING seed", []),
+        (2, "ERROR: these do not work:\n  crasher", []),
+        (2, "  ERROR down (crasher)\n  ERROR down (seed)", [12]),
+        (2, "ERROR: two problems\n  ERROR down (crasher)\n  ERROR down (seed)", [12]),
+        (2, "  ERROR one manager\n  WARNING crasher", [12]),
+    ],
+)
+def test_only_a_broken_service_may_raise_an_alarm(status: int, output: str, expected: list[int]) -> None:
+    assert numbers(promises.no_false_alarm(Run("health", status, output), ["crasher"])) == expected
 
 
 def test_the_soak_imports_nothing_of_the_collection() -> None:

@@ -31,8 +31,9 @@ sys.path[:1] = [str(ROOT / "tests"), str(ROOT / "tests/scenarios"), str(ROOT / "
 
 from helpers.gossip import speed_up_rotation  # noqa: E402
 from soak.controller import Controller  # noqa: E402
-from soak.episodes import EPISODES, mend  # noqa: E402
-from soak.history import History, generate  # noqa: E402
+from soak.episodes import EPISODES  # noqa: E402
+from soak.episodes.operator import check_health, mend  # noqa: E402
+from soak.history import LENGTH, History, generate  # noqa: E402
 from soak.records import listening  # noqa: E402
 from soak.results import Result, summary  # noqa: E402
 from soak.session import Abandoned, Session  # noqa: E402
@@ -75,14 +76,18 @@ def live(history: History, collections: Path, cache: Path, logs: Path, result: R
         lab.form_swarm(autolock=history.autolock, addresses={})
         with listening(lab.network.gateway) as ledger:
             world = World(lab, ledger, history.services)
-            world.install()
-            session = Session(world, Controller(collections, Path(home), cache), result, logs)
+            session = Session(world, Controller(collections, Path(home), cache), result, logs, history.keep_last)
             try:
+                world.install()
                 for name, twist in history.episodes:
                     session.rng, session.twist = random.Random(f"{history.seed} {name}"), twist
                     session.note(f"== {name}{twist}")
-                    EPISODES[name].happen(session)
-                    mend(session)
+                    if any(map(EPISODES[name].needs, world.services.values())):
+                        EPISODES[name].happen(session)
+                        mend(session)
+                    else:
+                        session.note("an earlier episode has left no service that it could happen to")
+                check_health(session)
             finally:
                 if result.violations or sys.exception():
                     keep_evidence(world, logs)
@@ -103,6 +108,7 @@ def soak(history: History, directory: Path, caches: SimpleQueue[Path], again: st
     logs = directory / f"seed-{history.seed}"
     shutil.rmtree(logs, ignore_errors=True)
     logs.mkdir()
+    (logs / "services.txt").write_text("".join(f"{service}\n" for service in history.services))
     result = Result(history.seed, str(history))
     began, cache = time.monotonic(), caches.get()
     try:
@@ -132,7 +138,8 @@ def seeds(text: str) -> list[int]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description="Test the promises with random histories.")
-    parser.add_argument("--seeds", type=seeds, default="1-30", help="such as 1-30,42")
+    parser.add_argument("--seeds", type=seeds, default=f"1-{len(EPISODES)}", help="such as 1-30,42")
+    parser.add_argument("--length", type=int, default=LENGTH, choices=range(1, 5), help="episodes in each history")
     parser.add_argument("--jobs", type=int, default=3, help="histories at the same time")
     parser.add_argument("--collection", default="", metavar="COMMIT", help="test this commit, not the working tree")
     parser.add_argument("--only", default="", metavar="EPISODES", help="skip the other episodes of each history")
@@ -140,7 +147,7 @@ def main() -> int:
     parser.add_argument("--repeat", action="store_true", help="also run the seeds that have passed")
     parser.add_argument("--list", action="store_true", help="only print the histories")
     options = parser.parse_args()
-    histories = [generate(seed) for seed in options.seeds]
+    histories = [generate(seed, options.length) for seed in options.seeds]
     if options.only:
         kept = options.only.split(",")
         histories = [replace(each, episodes=tuple(e for e in each.episodes if e[0] in kept)) for each in histories]
@@ -152,7 +159,9 @@ def main() -> int:
         return 0
     directory = install(options.collection, options.results.resolve())
     print(f"Results: {directory}", flush=True)
-    again = "".join(f" --{name} {vars(options)[name]}" for name in ("collection", "only") if vars(options)[name])
+    again = "".join(
+        f" --{name} {vars(options)[name]}" for name in ("length", "collection", "only") if vars(options)[name]
+    )
     caches: SimpleQueue[Path] = SimpleQueue()
     for number in range(options.jobs):
         caches.put(directory / f"modules-{number}")

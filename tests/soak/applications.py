@@ -28,7 +28,7 @@ RESTORE = """tr -d '\\000' | awk -F: '{print substr($0, length($1) + 2) > ("/dat
 # Each write first reads what is new in the file: during a start-first update, two tasks take turns.
 # The host name of a container is the beginning of its ID.
 _APPEND = """
-    [ -e $file ] && [ -n "$number" ] || { number=0; : >> $file; exec 4< $file; }
+    [ -n "$number" ] || { number=0; : >> $file; exec 4< $file; }
     while read -r _ _ last _ <&4; do number=$last; done
     number=$((number + 1))
     echo "record $stream $number $HOSTNAME" >> $file"""
@@ -44,9 +44,11 @@ _WRITES = {APPENDS: _APPEND, OVERWRITES: _OVERWRITE, DELETES: _APPEND + _SPOOL, 
 
 
 def _write(behaviour: str) -> str:
+    """A task whose file was deleted writes no more, because it would repeat its records."""
     return f"""
 write() {{
-    file=$1/$SERVICE{SUFFIX} stream=$SERVICE.$SLOT:$1{_WRITES[behaviour]} &&
+    file=$1/$SERVICE{SUFFIX} stream=$SERVICE.$SLOT:$1
+    [ -z "$number" ] || [ -e $file ] || return{_WRITES[behaviour]} &&
     echo "record $stream $number $HOSTNAME"
 }}"""
 
@@ -67,7 +69,7 @@ wait
 def job(behaviour: str) -> str:
     """Writes one record to each mount, reports its run, and ends when the ledger closes the connection."""
     return f"""{_write(behaviour)}
-{{ for mount in $MOUNTS; do (write $mount); done; echo "run $SERVICE $SLOT $HOSTNAME"; }} | nc -w 5 $LEDGER {PORT}
+{{ for mount in $MOUNTS; do (write $mount); done; echo "run $SERVICE $SLOT $HOSTNAME"; }} | nc $LEDGER {PORT}
 exit 0
 """
 

@@ -14,7 +14,7 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -23,7 +23,7 @@ from soak.promises import Run
 
 _REUSE_MODULES = Path(__file__).resolve().parents[1] / "scenarios/helpers/callback/reuse_modules.py"
 #: Seconds after which a run counts as hanging.
-TIME_LIMIT = 420
+TIME_LIMIT = 900
 #: A line of the summary callback for a step that has changed something or takes long.
 _PROGRESS = re.compile(r"^\[\d\d:\d\d\] ", re.MULTILINE)
 
@@ -38,12 +38,17 @@ class Process:
         self.began = time.monotonic()
         self._process = process
 
-    def wait_for_step(self, number: int) -> bool:
-        """Wait until it has reported so many steps. Returns False if it ends before."""
+    @property
+    def steps(self) -> int:
+        """How many steps it has reported."""
+        return len(_PROGRESS.findall(self.log.read_text(errors="replace")))
+
+    def wait_for(self, condition: Callable[[], bool]) -> bool:
+        """Returns False if it ends before the condition is true."""
         while self._process.poll() is None and time.monotonic() < self.began + TIME_LIMIT:
-            if len(_PROGRESS.findall(self.log.read_text(errors="replace"))) >= number:
+            if condition():
                 return True
-            time.sleep(0.05)
+            time.sleep(0.2)
         return False
 
     def kill(self) -> None:

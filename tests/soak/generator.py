@@ -70,7 +70,7 @@ class Generator:
     Attributes:
         hosts: The names of managers begin with m, those of workers with w.
         has_subpaths: Whether the engine can mount a part of a volume.
-        has_nfs: Whether the hosts can mount NFS.
+        has_nfs: Whether the hosts can mount NFS, and storage of volume plugins.
     """
 
     rng: random.Random
@@ -124,7 +124,9 @@ class Generator:
             return replace(service, restart=restart, behaviour=READS)
         attempts = self._pick({0: 3, 3: 1})
         window = self.rng.choice((0, 120)) if attempts else 0
-        restart = Restart(self._pick({"any": 5, "on-failure": 5, "none": 1}), self.rng.choice((2, 5)), attempts, window)
+        restart = Restart(
+            self._pick({"any": 5, "on-failure": 5, "none": 1}), self._pick({2: 5, 5: 2, 12: 1}), attempts, window
+        )
         return replace(service, restart=None if self._chance(0.3) else restart)
 
     def _with_storage(self, service: Service) -> Service:
@@ -186,6 +188,7 @@ class Generator:
         may_be_live = all(service.behaviour != DELETES for service in services)
         shares_all = all(service.data[:1] == main.data[:1] for service in services)
         excludes = main.runs and main.writes and shares_all and len(main.data) == 1 and self._chance(0.15)
+        writable = {service.name for service in services if service.data and not service.data[0].read_only}
         labelled = []
         for service in services:
             labels = dict(service.labels)
@@ -198,7 +201,7 @@ class Generator:
                     labels |= self._dump(service) if method == "dump" else {f"{BACKUP}.method": method}
             if excludes:  # a companion also excludes the records of the main service, which must be kept
                 labels[f"{BACKUP}.exclude"] = "/data/cache,*.tmp" + ("" if service is main else f",{main.name}*")
-            labelled.append(replace(service, labels=labels))
+            labelled.append(replace(service, labels=labels, has_fellow_writer=bool(writable - {service.name})))
         return labelled
 
     def _dump(self, service: Service) -> dict[str, str]:
@@ -218,6 +221,7 @@ class Generator:
             Mount(Kind.ANONYMOUS, "", "/anonymous"): 0.06,
             Mount(Kind.TMPFS, "", "/scratch"): 0.06,
             Mount(Kind.NFS, f"{service.stack}_media", "/media"): 0.1 * self.has_nfs,
+            Mount(Kind.PLUGIN, f"{name}_disk", "/disk"): 0.1 * self.has_nfs,
             **dict.fromkeys(_SYSTEM, 0.03 if service.replicas else 0.25),
         }
         others = [mount for mount, chance in chances.items() if self._chance(chance)]

@@ -7,16 +7,20 @@
 from __future__ import annotations
 
 import random
+from collections import Counter
 from dataclasses import dataclass
 
 from soak.episodes import EPISODES
+from soak.episodes.registry import Episode, is_movable
+from soak.generator import Generator
+from soak.services import Service
 from soak.session import Twist
-from soak.stacks import LAYOUTS, Service, stateless
 
-#: Managers and workers.
-_SIZES = ((1, 0), (1, 1), (1, 1), (1, 1), (1, 2), (3, 0), (3, 1), (3, 1))
+#: Managers and workers, and how often.
+_SIZES = {(1, 0): 5, (1, 1): 10, (1, 2): 1, (3, 0): 1, (3, 1): 0.5}
 _ENGINES = ("20.10", "20.10", "26.1", "26.1", "26.1+containerd", "28.5", "28.5+containerd")
-_LENGTH = 4
+_STACKS = 3
+LENGTH = 2
 
 
 @dataclass(frozen=True)
@@ -26,42 +30,49 @@ class History:
     workers: int
     autolock: bool
     engine: str
+    keep_last: int
     services: tuple[Service, ...]
     episodes: tuple[tuple[str, Twist], ...]
 
     def __str__(self) -> str:
-        stacks = dict.fromkeys(service.stack for service in self.services if service.mounts)
+        intents = Counter(service.intent for service in self.services)
+        services = ", ".join(f"{count} {intent}" for intent, count in intents.items())
         swarm = f"{self.managers}+{self.workers} hosts, engine {self.engine}{', autolock' if self.autolock else ''}"
         episodes = ", ".join(f"{name}{twist}" for name, twist in self.episodes)
-        return f"seed {self.seed}: {swarm}; {', '.join(stacks)}; {episodes}"
+        return f"seed {self.seed}: {swarm}; {services}; {episodes}"
 
 
-def generate(seed: int) -> History:
-    """The seed's remainders choose one episode and one layout, so that consecutive seeds cover all of them."""
+def generate(seed: int, length: int = LENGTH) -> History:
+    """The seed's remainder chooses one of the episodes, so that consecutive seeds cover all of them."""
     rng = random.Random(seed)
     focus = list(EPISODES)[seed % len(EPISODES)]
-    managers, workers = rng.choice([size for size in _SIZES if EPISODES[focus].fits(*size)])
+    sizes = [size for size in _SIZES if EPISODES[focus].fits(*size)]
+    managers, workers = rng.choices(sizes, [_SIZES[size] for size in sizes])[0]
     hosts = [f"m{number + 1}" for number in range(managers)] + [f"w{number + 1}" for number in range(workers)]
-    layouts = dict.fromkeys([list(LAYOUTS)[seed % len(LAYOUTS)], *rng.sample(list(LAYOUTS), 2)])
-    layouts[rng.choice(("unpinned", "slots", "pinned"))] = None
-    engines = [engine for engine in _ENGINES if engine != "20.10" or "subpath" not in layouts]
-    services = stateless(is_published=rng.random() < 0.5)
-    for layout in layouts:
-        services += LAYOUTS[layout](rng, hosts)
+    autolock, engine, keep_last = rng.random() < 0.5, rng.choice(_ENGINES), rng.choice((1, 2))
+    services: list[Service] = []
+    while not (any(map(is_movable, services)) and any(map(EPISODES[focus].needs, services))):
+        services = Generator(rng, hosts, has_subpaths=engine != "20.10").swarm(_STACKS)
+    possible = [
+        name for name, each in EPISODES.items() if each.fits(managers, workers) and any(map(each.needs, services))
+    ]
     names = [focus]
-    while len(names) < _LENGTH:
-        others = [name for name, each in EPISODES.items() if each.fits(managers, workers) and name not in names]
+    while len(names) < length:
+        taken = {EPISODES[name].position for name in names} - {0}
+        others = [name for name in possible if name not in names and EPISODES[name].position not in taken]
         names += rng.choices(others, [EPISODES[name].weight for name in others])
     rng.shuffle(names)
     names.sort(key=lambda name: EPISODES[name].position)
-    episodes = tuple((name, _twist(rng, EPISODES[name].disturbances)) for name in names)
-    return History(seed, managers, workers, rng.random() < 0.5, rng.choice(engines), tuple(services), episodes)
+    episodes = tuple((name, _twist(rng, EPISODES[name])) for name in names)
+    return History(seed, managers, workers, autolock, engine, keep_last, tuple(services), episodes)
 
 
-def _twist(rng: random.Random, disturbances: tuple[str, ...]) -> Twist:
+def _twist(rng: random.Random, episode: Episode) -> Twist:
+    disturbances = episode.disturbances
     is_disturbed = disturbances and rng.random() < len(disturbances) / (len(disturbances) + 1.5)
     return Twist(
-        rehearsal=rng.choice(("", "", "check", "unconfirmed")),
+        rehearsal=rng.choice(("", "", "", "", "check", "unconfirmed")),
         disturbance=rng.choice(disturbances) if is_disturbed else "",
-        step=rng.choice((1, 1, 2, 2, 3, 4)),
+        step=rng.choice((0, 1, 1, 2) if episode.phases else (1, 1, 2, 2, 3, 4)),
+        phase=rng.choice(episode.phases) if episode.phases and (is_disturbed or not disturbances) else "",
     )

@@ -10,12 +10,11 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from soak.records import Copy, Record
-from soak.stacks import MESH, PUBLISHED_PORT, Service
-from soak.state import State, Task, digest
-
-#: Kinds of problems: a task does not run; runs on other data while its own exists; its own is gone; reaches no peer.
-DOWN, LEFT, LOST, CUT = "down", "left", "lost", "cut"
+from soak.excuses import Circumstances
+from soak.problems import ALTERED, CUT, DOWN, LEFT, LOST, Problem
+from soak.records import Copy, JobRun, Record
+from soak.services import PUBLISHED_PORT, Intent, Json, Service
+from soak.state import State, digest
 
 _COMPLAINT = re.compile(r"\b(WARNING|ERROR|FAILED)\b")
 _CRASH = re.compile(
@@ -23,8 +22,9 @@ _CRASH = re.compile(
     r"|Unsupported parameters|Error while resolving|Finalization of task args"
 )
 _SECRET = re.compile(r"SWMKEY-1-\S{43}|SWMTKN-1-\S{50}|kept-from-everybody")
+_HOME = "quorate.swarm.home."
 #: Labels of the collection that are meant to stay.
-_LASTING = ("quorate.swarm.backup", "quorate.swarm.data.", "quorate.swarm.home.", "quorate.swarm.maintained")
+_LASTING = ("quorate.swarm.backup", "quorate.swarm.data.", _HOME, "quorate.swarm.maintained")
 
 
 @dataclass(frozen=True)
@@ -34,21 +34,6 @@ class Violation:
 
     def __str__(self) -> str:
         return f"promise {self.promise}: {self.message}"
-
-
-@dataclass(frozen=True)
-class Problem:
-    """Something that a user of the applications would notice. *hosts* have the task's own data, or cannot talk."""
-
-    kind: str
-    service: str
-    slot: str
-    message: str
-    hosts: tuple[str, ...] = ()
-
-    @property
-    def subject(self) -> tuple[str, str]:
-        return (self.service, self.slot)
 
 
 @dataclass(frozen=True)
@@ -67,6 +52,19 @@ class Run:
         end = errors[0] if errors else len(lines)
         return [line for line in lines[:end] if _COMPLAINT.search(line)] + lines[end:]
 
+    @property
+    def errors(self) -> list[str]:
+        return [line.strip() for line in self.complaints if re.search("ERROR|FAILED", line)]
+
+    def blames_only(self, names: Collection[str]) -> bool:
+        """Whether it has failed, and each error names one of these. A heading is judged by the lines below it."""
+        blocks = re.findall(r"^( *)((?:ERROR|FAILED)\b.*)((?:\n\1[ -].*)*)", self.output, re.MULTILINE)
+        reasons = [first + rest for dummy, first, rest in blocks if "ERROR" not in rest]
+        reasons += [line for dummy, dummy, rest in blocks for line in rest.splitlines() if "ERROR" in line]
+        return (
+            self.status > 0 and bool(reasons) and all(any(_mentions(each, name) for name in names) for each in reasons)
+        )
+
     def complains_of(self, *names: str) -> bool:
         """Whether one complaint has all these names."""
         return any(all(_mentions(line, name) for name in names) for line in self.complaints)
@@ -83,63 +81,19 @@ def _mentions(text: str, name: str) -> bool:
     return re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text) is not None
 
 
-def is_working(task: Task, service: Service) -> bool:
-    """Whether a task has written the last record in each of its mounts."""
-    last_writers = [task.copies[stream].last.writer for stream in service.streams(task.slot) if stream in task.copies]
-    return not task.is_paused and last_writers == [task.container] * len(service.mounts)
-
-
-def task_problems(
-    state: State, services: Iterable[Service], active: Collection[str], due: Mapping[str, Record]
-) -> list[Problem]:
-    """Compare the tasks with the deployed *services*. Global ones belong on the hosts *active*."""
-    found = []
-    for service in services:
-        tasks = [task for task in state.tasks if task.service == service.name and is_working(task, service)]
-        if service.replicas and not service.mounts:  # its slots do not matter
-            if len(tasks) < service.replicas:
-                message = f"{service.name} runs {len(tasks)} of {service.replicas} tasks"
-                found.append(Problem(DOWN, service.name, "", message))
-            continue
-        for slot in [str(number + 1) for number in range(service.replicas)] or sorted(active):
-            of_slot = [task for task in tasks if task.slot == slot]
-            records = [due[stream] for stream in service.streams(slot) if stream in due]
-            if not of_slot:
-                found.append(Problem(DOWN, service.name, slot, f"{service.name}.{slot} does not run"))
-            for task in of_slot:
-                found += _data_problems(state, task, records)[:1]
-    return found
-
-
-def _data_problems(state: State, task: Task, records: Sequence[Record]) -> list[Problem]:
-    found = []
-    for record in records:
-        if not task.copies[record.stream].has(record):
-            hosts = holders(state, record)
-            where = f"which is on {', '.join(hosts)}" if hosts else "which is on no host"
-            message = f"{task.service}.{task.slot} runs on {task.host} without {record}, {where}"
-            found.append(Problem(LEFT if hosts else LOST, task.service, task.slot, message, hosts))
-    return found
-
-
-def holders(state: State, record: Record) -> tuple[str, ...]:
-    return tuple(name for name, machine in state.machines.items() if any(copy.has(record) for copy in machine.copies))
-
-
-def link_problems(pairs: Iterable[tuple[str, str]]) -> list[Problem]:
-    return [
-        Problem(CUT, MESH, f"{source}>{target}", f"{MESH} on {source} does not reach {target}", (source, target))
-        for source, target in pairs
-    ]
-
-
-def fingerprint(state: State) -> dict[str, str]:
-    """Everything that promise 1 covers on the hosts."""
+def fingerprint(state: State, failing: Collection[str] = ()) -> dict[str, str]:
+    """Everything that promise 1 covers on the hosts. Swarm keeps replacing the containers of *failing* services."""
     found: dict[str, object] = {}
     for name, machine in state.machines.items():
         found[f"the engine of {name}"] = [machine.engine, machine.role, machine.node_id]
-        found[f"the containers of {name}"] = {task.container: task.is_paused for task in machine.tasks}
-        found[f"the volumes of {name}"] = machine.volumes
+        found[f"the containers of {name}"] = {
+            task.container: task.is_paused for task in machine.tasks if task.service not in failing
+        }
+        found[f"the volumes of {name}"] = {
+            volume: labels
+            for volume, labels in machine.volumes.items()
+            if not any(re.fullmatch(rf"[0-9a-f]{{64}}|{each}_cache", volume) for each in failing)
+        }
         found[f"the archives and states of {name}"] = machine.archives | machine.states_set_aside
     if state.swarm:
         found["the swarm's settings"] = [state.swarm.settings[key] for key in ("ID", "Spec", "JoinTokens", "TLSInfo")]
@@ -156,20 +110,24 @@ def changes_nothing(before: Mapping[str, str], after: Mapping[str, str]) -> Iter
 
 
 def applications_work(
-    run: Run, before: Sequence[Problem], after: Sequence[Problem], asked: Collection[str]
+    run: Run, circumstances: Circumstances, after: Sequence[Problem], asked: Collection[str]
 ) -> Iterator[Violation]:
     """*asked* are the services that the run was to bring back."""
-    known = {problem.subject for problem in before}
+    known = {problem.subject for problem in circumstances.before}
     for problem in after:
-        is_owed = problem.subject not in known or problem.service in asked
-        if run.status == 0 and is_owed and not run.names(problem):
+        if run.status != 0 or (problem.subject in known and problem.service not in asked):
+            continue
+        if not circumstances.is_unavoidable(problem):
+            yield Violation(2, f"exit 0, but {problem.message}, and that was avoidable")
+        elif circumstances.services[problem.service].runs and not run.names(problem):
             yield Violation(2, f"exit 0 without naming it, but {problem.message}")
 
 
 def closed_ports_are_named(run: Run, before: State, after: State) -> Iterator[Violation]:
     if run.status != 0 or not before.swarm or _mentions(run.output, str(PUBLISHED_PORT)):
         return
-    if not any(service["Spec"].get("EndpointSpec", {}).get("Ports") for service in before.swarm.services.values()):
+    endpoints = [service["Spec"].get("EndpointSpec", {}) for service in before.swarm.services.values()]
+    if not any(port["PublishedPort"] == PUBLISHED_PORT for each in endpoints for port in each.get("Ports", ())):
         return
     for name, machine in before.machines.items():
         if machine.role in ("manager", "worker") and after.machines[name].engine != machine.engine:
@@ -183,8 +141,9 @@ def health_tells(
     running = {task.service for task in state.tasks}
     lasting = {(problem.kind, problem.subject) for problem in before}
     for problem in after:
-        is_covered = {DOWN: problem.service not in running, LOST: problem.service in backed_up}.get(problem.kind, True)
-        if not is_covered or (problem.kind, problem.subject) not in lasting:
+        runs = problem.service in running
+        is_covered = {DOWN: not runs, LEFT: runs, LOST: problem.service in backed_up, CUT: True, ALTERED: False}
+        if not is_covered[problem.kind] or (problem.kind, problem.subject) not in lasting:
             continue
         if run.status == 0:
             yield Violation(3, f"exit 0, but {problem.message}")
@@ -196,6 +155,30 @@ def point_is_whole(point: str, copies: Sequence[Copy], due: Iterable[Record]) ->
     for record in due:
         if not any(copy.has(record) for copy in copies):
             yield Violation(4, f"the complete point {point} lacks {record}, which was acknowledged before it began")
+
+
+def omissions_are_named(run: Run, sources: Iterable[str]) -> Iterator[Violation]:
+    """*sources* are the volumes and paths of which a backup of everything has stored no good copy."""
+    for source in sorted(set(sources)):
+        if not run.complains_of(source):
+            yield Violation(4, f"no warning says that the point has no good copy of {source}")
+
+
+def move_keeps_writes(
+    run: Run, began: Mapping[str, Record], written: Iterable[Record], state: State
+) -> Iterator[Violation]:
+    """The data had the records *began* when the move began, and those *written* were acknowledged since.
+
+    Writes on other data, where a deployment had started a task, cannot be kept. They must fail the run.
+    """
+    read = {stream: copy for task in state.tasks for stream, copy in task.copies.items()}
+    for record in sorted(written, key=str):
+        if record.stream not in read or record.stream not in began or read[record.stream].has(record):
+            continue
+        if any(copy.has(record) and copy.has(began[record.stream]) for copy in state.copies):
+            yield Violation(5, f"the move has gone back behind {record}, which was acknowledged")
+        elif run.status == 0:
+            yield Violation(2, f"exit 0, but {record} was acknowledged on other data")
 
 
 def keeps_last_copies(
@@ -216,8 +199,10 @@ def keeps_state(before: State, after: State) -> Iterator[Violation]:
         yield Violation(5, f"{', '.join(gone)} are gone, and no state was set aside")
 
 
-def leftovers(state: State, services: Mapping[str, Service], drained: Collection[str]) -> list[tuple[str, str]]:
-    """Temporary changes, each with the service or host that has it."""
+def leftovers(
+    state: State, services: Mapping[str, Service], drained: Collection[str], moved: Collection[str] = ()
+) -> list[tuple[str, str]]:
+    """Temporary changes, each with the service or host that has it. *moved* services were not deployed since."""
     found = [(task.service, "is paused") for task in state.tasks if task.is_paused]
     for name, machine in state.machines.items():
         scratch = [volume for volume, labels in machine.volumes.items() if "scratch" in labels.values()]
@@ -226,14 +211,7 @@ def leftovers(state: State, services: Mapping[str, Service], drained: Collection
         return found
     for name in sorted(services.keys() & state.swarm.services.keys()):
         spec = state.swarm.services[name]["Spec"]
-        placement = spec["TaskTemplate"].get("Placement", {})
-        replicas = spec["Mode"].get("Replicated", {}).get("Replicas", 0)
-        found += [(name, f"has the label {label}") for label in _temporary(spec["Labels"])]
-        if replicas != services[name].replicas:
-            found.append((name, f"is scaled to {replicas}"))
-        pins = 1 if services[name].pin else 0
-        if len(placement.get("Constraints", [])) != pins or placement.get("MaxReplicas") or placement.get("Platforms"):
-            found.append((name, f"has the placement {placement}"))
+        found += [(name, change) for change in _changes(spec, services[name], was_moved=name in moved)]
     for node in state.swarm.nodes:
         name, availability = node["Description"].get("Hostname", ""), node["Spec"]["Availability"]
         found += [(name, f"has the label {label}") for label in _temporary(node["Spec"]["Labels"])]
@@ -242,19 +220,40 @@ def leftovers(state: State, services: Mapping[str, Service], drained: Collection
     return found
 
 
+def _changes(spec: Json, service: Service, *, was_moved: bool) -> Iterator[str]:
+    """A finished job can only follow its data without running if it is scaled to 0."""
+    yield from (f"has the label {label}" for label in _temporary(spec["Labels"]))
+    replicas = spec["Mode"].get("Replicated", {}).get("Replicas")
+    has_followed = was_moved and service.intent == Intent.FINISHED and replicas == 0
+    if spec["Mode"] != service.mode_spec() and not has_followed:
+        yield f"is scaled to {replicas}"
+    placement, own = spec["TaskTemplate"].get("Placement", {}), service.placement(dict.fromkeys(service.homes, ""))
+    constraints = [each for each in placement.get("Constraints", []) if not (was_moved and _HOME in each)]
+    has_limits = any(placement.get(key) != own.get(key) for key in ("MaxReplicas", "Platforms", "Preferences"))
+    if has_limits or len(constraints) != len(own.get("Constraints", [])):
+        yield f"has the placement {placement}"
+
+
 def _temporary(labels: Iterable[str]) -> list[str]:
     return [label for label in labels if label.startswith("quorate.swarm.") and not label.startswith(_LASTING)]
 
 
-def leaves_nothing(run: Run, left: Iterable[tuple[str, str]]) -> Iterator[Violation]:
+def leaves_nothing(run: Run, circumstances: Circumstances, left: Iterable[tuple[str, str]]) -> Iterator[Violation]:
     for owner, what in left:
-        if run.status == 0 and not run.complains_of(owner):
+        if run.status == 0 and not (circumstances.must_wait(owner) and run.complains_of(owner)):
             yield Violation(6, f"exit 0, but {owner} {what}")
 
 
 def overlap_is_harmless(problems: Iterable[Problem], left: Iterable[tuple[str, str]]) -> Iterator[Violation]:
     for message in [*(problem.message for problem in problems), *(" ".join(each) for each in left)]:
         yield Violation(7, f"after two runs at once, {message}")
+
+
+def leaves_move_alone(before: Iterable[tuple[str, str]], after: Collection[tuple[str, str]]) -> Iterator[Violation]:
+    """Compare the temporary changes of an unfinished move before and after another operation."""
+    for owner, what in before:
+        if (owner, what) not in after:
+            yield Violation(7, f"the move is unfinished, but {owner} no longer {what}")
 
 
 def explains_itself(run: Run, *, must_succeed: bool) -> Iterator[Violation]:
@@ -264,11 +263,10 @@ def explains_itself(run: Run, *, must_succeed: bool) -> Iterator[Violation]:
     if crash:
         yield Violation(8, f"it has crashed: {run.output[crash.start() :].splitlines()[0][:300]}")
     elif run.status > 0 and not stopped_at_plan(run):
-        errors = [line.strip() for line in run.complaints if re.search("ERROR|FAILED", line)]
-        if not errors:
+        if not run.errors:
             yield Violation(8, f"exit {run.status} without a reason")
         elif must_succeed:
-            yield Violation(8, f"a valid request has failed: {errors[0][:400]}")
+            yield Violation(8, f"a valid request has failed: {run.errors[0][:400]}")
 
 
 def stopped_at_plan(run: Run) -> bool:
@@ -293,3 +291,40 @@ def remedy_is_safe(command: str, before: Sequence[Problem], after: Sequence[Prob
     for problem in after:
         if problem.kind == LEFT and problem.subject not in known:
             yield Violation(8, f"after the remedy `{command}`, {problem.message}")
+
+
+def latest_is_newest(restored: Sequence[Copy], newest: Iterable[Record]) -> Iterator[Violation]:
+    """*newest* has the last record that is known to be in the newest good copy of each stream."""
+    for record in newest:
+        if not any(copy.has(record) for copy in restored):
+            yield Violation(10, f"the restored data lacks {record}, which a good copy in the repository has")
+
+
+def archive_is_newest(specs: Mapping[str, Json], revisions: Mapping[str, int]) -> Iterator[Violation]:
+    """The services had these *revisions* at the last backup."""
+    for name, revision in revisions.items():
+        if name not in specs or f"REVISION={revision}" not in specs[name]["TaskTemplate"]["ContainerSpec"]["Env"]:
+            yield Violation(10, f"{name} is not as it was at the last backup")
+
+
+def jobs_stay_finished(
+    run: Run, started: Iterable[str], accepted: Collection[str], unavoidable: Collection[str]
+) -> Iterator[Violation]:
+    """These finished jobs have *started* again. Swarm itself starts the *unavoidable* ones, as the plan must say."""
+    for name in sorted(set(started) - set(accepted)):
+        is_announced = any(_mentions(line, name) and "again" in line for line in run.complaints)
+        if name not in unavoidable or not is_announced:
+            yield Violation(11, f"the finished job {name} has run again")
+
+
+def reruns(earlier: Sequence[JobRun], later: Iterable[JobRun], services: Mapping[str, Service]) -> list[str]:
+    """The finished jobs with a *later* run. The first run of a global job on a host is no rerun."""
+    known = {(each.service, each.slot) for each in earlier}
+    finished = [each for each in later if services[each.service].intent == Intent.FINISHED]
+    return [each.service for each in finished if services[each.service].replicas or (each.service, each.slot) in known]
+
+
+def no_false_alarm(run: Run, broken: Collection[str]) -> Iterator[Violation]:
+    """All services but the *broken* ones work as intended."""
+    if run.status > 0 and not run.blames_only(broken):
+        yield Violation(12, f"a false alarm: {' '.join(run.errors)[:600]}")

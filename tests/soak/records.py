@@ -4,9 +4,10 @@
 
 """Numbered records: how tasks write them, how they are read back, and the ledger of those that were acknowledged.
 
-A task appends one line a second to a file in each of its mounts, and then reports that line to the ledger, which is
-outside the swarm. A line names its stream (service, slot and mount), its number in the file, and the container that
-wrote it. Files only grow, so a file without gaps that has a record also has everything that was written before it.
+A task writes one record a second to a file in each of its mounts, and then reports it to the ledger, which is
+outside the swarm. A record names its stream (service, slot and mount), its number in the file, and the container that
+wrote it. A file has a line for each record, or one line that is overwritten, with the last number of each writer.
+Either way, a file that has a record also has everything that was written before it.
 """
 
 from __future__ import annotations
@@ -15,27 +16,14 @@ import re
 import socketserver
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
 SUFFIX = ".records"
 PORT = 7070
 
-#: The command of a task with data. The host name of a container is the beginning of its ID.
-WRITER = f"""
-trap 'exit 0' TERM
-while :; do
-    for mount in $MOUNTS; do
-        set -- $(tail -n 1 $mount/$SERVICE{SUFFIX} 2>/dev/null)
-        record="record $SERVICE.$SLOT:$mount $((${{3:-0}} + 1)) $HOSTNAME"
-        echo "$record" >> $mount/$SERVICE{SUFFIX} && echo "$record"
-    done | timeout 3 nc $LEDGER {PORT} &
-    sleep 1 &
-    wait
-done
-"""
-
 _LINE = re.compile(rb"record (\S+) (\d+) ([0-9a-f]{12})\n")
+_STATE = re.compile(rb"state (\S+)((?: [0-9a-f]{12}:\d+)+)\n")
 
 
 @dataclass(frozen=True)
@@ -51,6 +39,10 @@ class Record:
     @property
     def slot(self) -> str:
         return self.stream.partition(".")[2].partition(":")[0]
+
+    @property
+    def target(self) -> str:
+        return self.stream.partition(":")[2]
 
     def __str__(self) -> str:
         return f"record {self.number} of {self.stream}"
@@ -89,13 +81,33 @@ def copies_in(content: bytes) -> list[Copy]:
             found.append((record.stream, [record.writer]))
         elif found and found[-1][0] == record.stream and len(found[-1][1]) == record.number - 1:
             found[-1][1].append(record.writer)
+    for stream, turns in _STATE.findall(content):
+        writers: list[str] = []
+        for turn in turns.decode().split():
+            writer, last = turn.split(":")
+            writers += [writer] * (int(last) - len(writers))
+        found.append((stream.decode(), writers))
     return [Copy(stream, tuple(writers)) for stream, writers in found]
 
 
+@dataclass(frozen=True)
+class JobRun:
+    service: str
+    slot: str
+    container: str
+
+
 class Ledger:
-    """Knows which data is each stream's own, and how far it was acknowledged."""
+    """Knows which data is each stream's own, and how far it was acknowledged.
+
+    Attributes:
+        jobs_may_end: While it is cleared, a job that has reported its run keeps running.
+    """
 
     def __init__(self) -> None:
+        self.job_runs: list[JobRun] = []
+        self.jobs_may_end = threading.Event()
+        self.jobs_may_end.set()
         self._acknowledged: dict[tuple[str, str], int] = {}
         self._own: dict[str, Record] = {}
         self._rewound: set[str] = set()
@@ -103,6 +115,10 @@ class Ledger:
     def acknowledge(self, record: Record) -> None:
         key = (record.stream, record.writer)
         self._acknowledged[key] = max(record.number, self._acknowledged.get(key, 0))
+
+    def acknowledged(self) -> set[Record]:
+        """The newest record of each writer, whatever data it wrote on."""
+        return {Record(stream, number, writer) for (stream, writer), number in self._acknowledged.copy().items()}
 
     def adopt(self, copy: Copy) -> None:
         """Take *copy* for the stream's own data. Later acknowledgements count if they come from its last writer."""
@@ -135,15 +151,17 @@ def listening(address: str) -> Iterator[Ledger]:
     ledger = Ledger()
 
     class Handler(socketserver.StreamRequestHandler):
-        timeout = 5
+        timeout = 60
 
         def handle(self) -> None:
-            try:
-                content = self.rfile.read()
-            except OSError:  # the task was paused, or its host has lost its power
-                return
-            for record in records_in(content):
-                ledger.acknowledge(record)
+            with suppress(OSError):  # the task was paused, or its host has lost its power
+                for line in self.rfile:
+                    if line.startswith(b"run "):
+                        ledger.job_runs.append(JobRun(*line.decode().split()[1:]))
+                        ledger.jobs_may_end.wait()
+                        return
+                    for record in records_in(line):
+                        ledger.acknowledge(record)
 
     class Server(socketserver.ThreadingTCPServer):
         allow_reuse_address = True

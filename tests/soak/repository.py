@@ -21,8 +21,8 @@ from pathlib import Path
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 from helpers.data import PASSWORD, point_of
-from soak.records import Copy, copies_in
-from soak.stacks import EXCLUDED
+from soak.applications import EXCLUDED
+from soak.records import Copy, Record, copies_in
 
 from quorate_lab.process import execute
 
@@ -36,10 +36,14 @@ class Point:
     copies: tuple[Copy, ...]
     has_excluded: bool
 
+    def has(self, record: Record) -> bool:
+        return any(copy.has(record) for copy in self.copies)
+
 
 class Repository:
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, keep_last: int) -> None:
         self.directory = directory
+        self.keep_last = keep_last
         self._password = f"{PASSWORD}-{directory.name}"
         self._with_excluded: set[str] = set()
         self._read: dict[tuple[str, str], list[Copy]] = {}
@@ -50,7 +54,7 @@ class Repository:
 
     def setting(self) -> dict[str, object]:
         """The value of swarm_data_repository, or an entry of swarm_data_copies."""
-        return {"directory": str(self.directory), "password": self._password, "keep_last": 2}
+        return {"directory": str(self.directory), "password": self._password, "keep_last": self.keep_last}
 
     def destroy(self) -> None:
         execute(["umount", "--lazy", str(self.directory)])

@@ -23,6 +23,8 @@ PUBLISHED_PORT = 8080
 BACKUP = "quorate.swarm.backup"
 #: The value of swarm_disposable_volumes.
 DISPOSABLE = ["*_cache"]
+#: The file that provisioning puts into a directory.
+PROVIDED_FILE = "provided"
 SECOND = 10**9
 SLOT = "{{.Task.Slot}}"
 VOLUMES = "/var/lib/docker/volumes"
@@ -63,6 +65,7 @@ class Kind(StrEnum):
     ANONYMOUS = "anonymous volume"
     TMPFS = "tmpfs"
     NFS = "network volume"
+    PLUGIN = "volume of another driver"
 
 
 @dataclass(frozen=True)
@@ -81,9 +84,12 @@ class Mount:
     def is_file(self) -> bool:
         return self.source.endswith(".conf")
 
+    def name(self, slot: str = "1") -> str:
+        return self.source.replace(SLOT, slot)
+
     def directories(self, slot: str = "1") -> list[str]:
         """Where a host may have its files. A linked volume becomes an ordinary one on another host."""
-        source = self.source.replace(SLOT, slot)
+        source = self.name(slot)
         if source.startswith("/"):
             return [source]
         ordinary = f"{VOLUMES}/{source}/_data/{self.subpath}".rstrip("/")
@@ -101,6 +107,8 @@ class Mount:
         if self.source.startswith("/"):
             return {"Type": "bind", **common}
         driver = self.driver_options() and {"Name": "local", "Options": self.driver_options()}
+        if self.kind == Kind.PLUGIN:
+            driver = {"Name": "rexray/ebs"}
         return {"Type": "volume", **common, "VolumeOptions": _present(Subpath=self.subpath, DriverConfig=driver)}
 
 
@@ -131,6 +139,7 @@ class Service:
         uses: Its further settings, out of SETTINGS.
         port: What it publishes in host mode.
         revision: Counts the deployments that have changed its tasks.
+        has_fellow_writer: Whether another service can write to its data.
     """
 
     name: str
@@ -150,6 +159,14 @@ class Service:
     is_published: bool = False
     port: int = 0
     revision: int = 0
+    has_fellow_writer: bool = False
+
+    def __str__(self) -> str:
+        mounts = [f"{'read-only ' * mount.read_only}{mount.kind} {mount.source}".strip() for mount in self.mounts]
+        place = f"{f'pinned by {self.pin} to' if self.pin else 'starts on'} {'+'.join(self.homes)}" * bool(self.homes)
+        words = [self.intent, self.mode, self.restart, self.data and self.behaviour, place, *self.rules, *mounts]
+        words += [self.update.get("Order"), *sorted(self.uses), *self.labels]
+        return f"{self.name}: {', '.join(str(word) for word in words if word)}"
 
     @property
     def stack(self) -> str:
@@ -185,6 +202,10 @@ class Service:
     def data(self) -> list[Mount]:
         """The mounts in which it has records."""
         return [mount for mount in self.mounts if mount.has_data and self.intent != Intent.NEVER_STARTED]
+
+    @property
+    def provided(self) -> list[Mount]:
+        return [mount for mount in self.mounts if mount.kind == Kind.PROVIDED]
 
     @property
     def writes(self) -> bool:

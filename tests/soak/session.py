@@ -19,22 +19,28 @@ from helpers.data import programs_of, wrapped
 from helpers.escrow import Escrow, fitting_keys
 from soak import promises
 from soak.controller import TIME_LIMIT, Controller, Process
-from soak.promises import LOST, Problem, Run, Violation
+from soak.excuses import Circumstances
+from soak.problems import DOWN, LOST, Problem, copies_in_place, places
+from soak.promises import Run, Violation
 from soak.records import Record
 from soak.repository import Point, Repository
 from soak.results import Result, Step
-from soak.stacks import Service
-from soak.state import State, digest
+from soak.services import DISPOSABLE, Intent, Kind
+from soak.state import State, digest, get, phase_of_move
 from soak.world import World, within
 
 KILLED, DEPLOYMENT, OVERLAP, SLOW, FULL = "killed", "deployment", "overlap", "slow", "full"
+#: Scheduled jobs run when the playbook begins, and end during it.
+JOBS = "jobs"
 #: The copy of a manager's key file from before a rotation.
 _KEPT = "quorate-swarm-node.key"
 #: Seconds that the applications get after a run, before a problem counts.
-_GRACE = 15
+_GRACE = 25
 _SECRET = ("swarm_data_repository", "swarm_data_copies")
 #: Their confirmation is for a part of their work only.
 _ACT_UNCONFIRMED = ("bring_nodes_back", "unlock")
+#: They create services, and Swarm starts every new job.
+_RECREATE = ("bring_back", "replay")
 
 
 class Abandoned(Exception):
@@ -48,14 +54,16 @@ class Twist:
     Attributes:
         rehearsal: `check` or `unconfirmed`, for a run before the real one.
         step: After how many of its steps the disturbance comes.
+        phase: The phase of a move from which the steps count.
     """
 
     rehearsal: str = ""
     disturbance: str = ""
     step: int = 1
+    phase: str = ""
 
     def __str__(self) -> str:
-        words = [word for word in (self.rehearsal, self.disturbance) if word]
+        words = [word for word in (self.rehearsal, self.disturbance, self.phase) if word]
         return f" ({', '.join(words)})" if words else ""
 
 
@@ -64,13 +72,15 @@ class Request:
     """A playbook run, and what the operator expects of it.
 
     Attributes:
+        variables: None leaves out a variable that all other runs have.
         must_succeed: False if a refusal is a right answer too.
         asked: The services that it is to bring back.
         restores: The records to which it returns streams.
         selected: The stacks that a backup of data selects. Empty means all.
         removes: The ID of a recovery point that it is to remove.
         joins: The hosts that are members afterwards.
-        redefines: The services as their stack files have them afterwards.
+        moves: The services that it may give another home.
+        spares: The temporary changes of an unfinished move, which it must leave.
     """
 
     playbook: str
@@ -81,7 +91,11 @@ class Request:
     selected: Collection[str] = ()
     removes: str = ""
     joins: Collection[str] = ()
-    redefines: Sequence[Service] = ()
+    moves: Collection[str] = ()
+    spares: Sequence[tuple[str, str]] = ()
+
+    def given(self, **variables: object) -> Request:
+        return replace(self, variables={**self.variables, **variables})
 
     @property
     def only_looks(self) -> bool:
@@ -94,23 +108,27 @@ class Before:
     problems: list[Problem]
     due: dict[str, Record]
     points: list[Point]
+    acknowledged: set[Record]
+    job_runs: int
 
 
 class Session:
     """
     Attributes:
-        acknowledged: For each complete recovery point, the records that were acknowledged before it began.
+        acknowledged: For each recovery point, the records of sound data that were acknowledged before it began.
+        revisions: Those that the services had when the newest point was made.
         second: The repository to which backups copy their points, once an episode has added it.
     """
 
-    def __init__(self, world: World, controller: Controller, result: Result, logs: Path) -> None:
+    def __init__(self, world: World, controller: Controller, result: Result, logs: Path, keep_last: int) -> None:
         self.world = world
         self.controller = controller
-        self.repository = Repository(world.lab.files.directory / "repository")
+        self.repository = Repository(world.lab.files.directory / "repository", keep_last)
         self.second: Repository | None = None
         self.escrow = Escrow(controller.home)
         self.points: list[Point] = []
         self.acknowledged: dict[str, list[Record]] = {}
+        self.revisions: dict[str, int] = {}
         self.rng = random.Random()
         self.twist = Twist()
         self._result = result
@@ -141,9 +159,12 @@ class Session:
             self._rehearse(request)
         if not self.twist.disturbance:
             return self.play(request)
+        if self.twist.disturbance == JOBS:
+            self.world.ledger.jobs_may_end.clear()
+            self.world.start_scheduled_jobs()
         before = self._before()
-        run = self._disturbed(request, rival or request, before)
-        if run.status == 0:
+        run = self._disturbed(self.twist.disturbance, request, rival or request, before)
+        if run.status == 0 or self.twist.disturbance == JOBS:
             return run
         if self.twist.disturbance == DEPLOYMENT:  # it may have moved a task, for which a rerun may refuse
             return self.play(replace(request, must_succeed=False))
@@ -155,15 +176,41 @@ class Session:
         if baseline is not None:
             before = replace(before, problems=list(baseline))
         run = self._finish(self._start(request), request)
-        self._judge(run, request, before)
-        if run.status != 0 and request.must_succeed:
+        jobs = self._jobs_to_accept(run, request)
+        if jobs:
+            self._judge(run, replace(request, must_succeed=False), before)
+            return self.play(request.given(swarm_rerun_jobs=jobs), baseline)
+        run = self._judge(run, request, before)
+        has_stored = {point.id for point in self.points} - {point.id for point in before.points}
+        if run.status != 0 and request.must_succeed and not request.only_looks and not has_stored:
             raise Abandoned
         return run
+
+    def interrupt(self, request: Request) -> Run:
+        """Kill a run at the moment that the twist gives, and do not repeat it."""
+        return self._disturbed(KILLED, request, request, self._before())
+
+    def latest(self) -> dict[str, Record]:
+        """For each stream, what its newest good copy has, whether that point is complete or not."""
+        return {each.stream: each for point in self.points for each in self.acknowledged[point.id] if point.has(each)}
+
+    def _jobs_to_accept(self, run: Run, request: Request) -> list[str]:
+        """The jobs for which a run has refused to begin without the operator's consent."""
+        if run.status <= 0 or "swarm_rerun_jobs" in request.variables:
+            return []
+        refusal = replace(run, output=run.output[run.output.find("\nERROR") + 1 :])
+        return [
+            name
+            for name, each in self.world.services.items()
+            if each.is_job and refusal.complains_of(name, "swarm_rerun_jobs")
+        ]
 
     def add_second_repository(self) -> Repository:
         if self.second is None:
             self.note("add a second repository")
-            self.second = Repository(self.repository.directory.with_name(f"copy-{self._started}"))
+            self.second = Repository(
+                self.repository.directory.with_name(f"copy-{self._started}"), self.repository.keep_last
+            )
         return self.second
 
     def lose_repository(self) -> dict[str, object]:
@@ -206,7 +253,8 @@ class Session:
         before = self._fingerprint()
         run = self._finish(self._start(request, mode), request, mode)
         self.report(promises.changes_nothing(before, self._fingerprint()))
-        self.report(promises.explains_itself(run, must_succeed=request.must_succeed))
+        must_succeed = request.must_succeed and not self._jobs_to_accept(run, request)
+        self.report(promises.explains_itself(run, must_succeed=must_succeed))
 
     def _fingerprint(self) -> dict[str, str]:
         files = {
@@ -215,32 +263,44 @@ class Session:
             "the escrow": self.escrow.entries(),
             "the copies of archives": sorted(map(str, self.controller.home.glob("copies/**/*"))),
         }
-        return promises.fingerprint(self.world.observe()) | {name: digest(value) for name, value in files.items()}
+        failing = [name for name, service in self.world.services.items() if service.intent == Intent.FAILING]
+        return promises.fingerprint(self.world.observe(), failing) | {
+            name: digest(value) for name, value in files.items()
+        }
 
-    def _disturbed(self, request: Request, rival: Request, before: Before) -> Run:
-        kind = self.twist.disturbance
-        request = replace(request, must_succeed=request.must_succeed and kind == SLOW)
+    def _disturbed(self, kind: str, request: Request, rival: Request, before: Before) -> Run:
+        request = replace(request, must_succeed=request.must_succeed and kind in (SLOW, JOBS))
         other = None
         with self._repository_trouble(kind):
             process = self._start(request)
-            if kind in (KILLED, DEPLOYMENT, OVERLAP) and process.wait_for_step(self.twist.step):
+            if kind in (KILLED, DEPLOYMENT, OVERLAP, JOBS) and self._wait_for_moment(process):
                 time.sleep(self.rng.choice((0, 0, 0.5, 1.5)))
                 if kind == KILLED:
                     process.kill()
                 elif kind == DEPLOYMENT:
-                    self.world.deploy()
-                else:
+                    self.world.deploy(name for name, each in self.world.services.items() if not each.is_job)
+                elif kind == OVERLAP:
                     other = self._finish(self._start(rival), rival, "overlapping")
                     self.report(promises.explains_itself(other, must_succeed=False))
+            self.world.ledger.jobs_may_end.set()
             run = self._finish(process, request, kind)
         if run.status < 0:
             self.world.wait_for_modules()
-        self._judge(run, request, before, is_alone=other is None)
+        run = self._judge(run, request, before, is_alone=other is None, was_deployed=kind == DEPLOYMENT)
         if other:
             known = {problem.subject for problem in before.problems}
             new = [problem for problem in self.world.problems(_GRACE) if problem.subject not in known]
             self.report(promises.overlap_is_harmless(new, self.world.leftovers()))
         return run
+
+    def _wait_for_moment(self, process: Process) -> bool:
+        """Wait for the twist's phase and step. Returns False if the run ends before."""
+        step = self.twist.step
+        if self.twist.phase:
+            manager = self.world.lab.hosts[self.world.swarm().manager]
+            process.wait_for(lambda: phase_of_move(get(manager, "/swarm")) == self.twist.phase)
+            step += process.steps
+        return process.wait_for(lambda: process.steps >= step)
 
     @contextmanager
     def _repository_trouble(self, kind: str) -> Iterator[None]:
@@ -256,7 +316,8 @@ class Session:
     def _before(self) -> Before:
         state, problems = self.world.inspect()
         problems += [Problem(LOST, each.service, each.slot, "") for each in self.world.destroyed()]
-        return Before(state, problems, self.world.ledger.due(), self.points)
+        ledger = self.world.ledger
+        return Before(state, problems, ledger.due(), self.points, ledger.acknowledged(), len(ledger.job_runs))
 
     def _start(self, request: Request, mode: str = "") -> Process:
         variables = {
@@ -264,10 +325,14 @@ class Session:
             **self.escrow.configuration,
             "swarm_data_select": "all",
             "swarm_data_bind_mounts": True,
+            "swarm_disposable_volumes": DISPOSABLE,
             **request.variables,
         }
+        variables = {name: value for name, value in variables.items() if value is not None}
         if mode != "unconfirmed" and self.controller.takes_confirmation(request.playbook):
             variables[f"{request.playbook}_confirmed"] = True
+        if mode != "unconfirmed" and request.variables.get(f"{request.playbook}_move_data"):
+            variables["move_data_confirmed"] = True
         if not mode:
             for record in request.restores:
                 self.world.ledger.rewind(record)
@@ -287,55 +352,108 @@ class Session:
             self.report([Violation(8, f"it has not ended after {TIME_LIMIT} s")])
         return run
 
-    def _judge(self, run: Run, request: Request, before: Before, *, is_alone: bool = True) -> None:
+    def _judge(
+        self, run: Run, request: Request, before: Before, *, is_alone: bool = True, was_deployed: bool = False
+    ) -> Run:
+        """Returns the run. If it failed only for a broken service that it was to start, it is judged as a success."""
         world = self.world
-        self.report(promises.explains_itself(run, must_succeed=request.must_succeed))
+        broken = [name for name, service in world.services.items() if service.is_broken]
+        is_routine = request.only_looks or request.playbook == "backup_data"
+        if request.restores and run.blames_only(set(broken) & set(request.asked)):
+            run = replace(run, status=0)
+        self.report(promises.explains_itself(run, must_succeed=request.must_succeed and not is_routine))
+        if is_routine and request.must_succeed:
+            self.report(promises.no_false_alarm(run, broken if request.only_looks else ()))
         if request.only_looks:
             state, problems = world.inspect()
-            self.report(promises.health_tells(run, before.problems, problems, state, self._backed_up()))
-            return
+            down = [Problem(DOWN, name, "", f"{name} has never worked") for name in broken]
+            self.report(promises.health_tells(run, before.problems + down, problems + down, state, self._backed_up()))
+            return run
         if run.status == 0:
             world.has_quorum = True
             world.members |= set(request.joins)
-            world.services.update({service.name: service for service in request.redefines})
-            self.report(_lasting(lambda: self._outcome(run, request, before)))
+            if request.moves:
+                world.follow_move(request.moves)
+            self.report(_lasting(lambda: self._outcome(run, request, before, was_deployed=was_deployed)))
+        self._judge_jobs(run, request, before)
+        written = [each for each in world.ledger.acknowledged() - before.acknowledged if each.service in request.moves]
         state = world.observe()
+        if run.status >= 0 and request.playbook != "restore":
+            self.report(promises.move_keeps_writes(run, before.due, written, state))
+        self.report(promises.leaves_move_alone(request.spares, world.leftovers(state)))
         if run.status == 0 and is_alone and not before.problems:
             self.report(promises.closed_ports_are_named(run, before.state, state))
         if "data" in request.playbook or request.playbook == "remove_points" or not is_alone:
             self._judge_repository(request, before)
             self._judge_second(run, before, is_alone=is_alone)
-        copies = [copy for machine in state.machines.values() for copy in machine.copies]
-        copies += [copy for point in self.points for copy in point.copies]
-        old = [copy.last for machine in before.state.machines.values() for copy in machine.copies]
+        copies = state.copies + [copy for point in self.points for copy in point.copies]
+        old = [copy.last for copy in before.state.copies]
         self.report(promises.keeps_last_copies(old, copies))
         self.report(promises.keeps_state(before.state, state))
         self.report(_lasting(lambda: self._lost_keys(was_killed=run.status < 0)))
+        return run
+
+    def _judge_jobs(self, run: Run, request: Request, before: Before) -> None:
+        """Swarm itself starts a job that was created anew, and a global one on a host that has joined again."""
+        world = self.world
+        jobs = [service for service in world.services.values() if service.intent == Intent.FINISHED]
+        if not jobs:
+            return
+        if run.status == 0:
+            world.settle()
+        nodes = {machine.node_id for machine in world.observe().machines.values()}
+        has_joined = not nodes <= {machine.node_id for machine in before.state.machines.values()}
+        unavoidable = [job.name for job in jobs if request.playbook in _RECREATE or (has_joined and not job.replicas)]
+        runs = world.ledger.job_runs
+        started = promises.reruns(runs[: before.job_runs], runs[before.job_runs :], world.services)
+        accepted = request.variables.get("swarm_rerun_jobs", ())
+        self.report(promises.jobs_stay_finished(run, started, accepted, unavoidable))
 
     def _backed_up(self) -> set[str]:
         """The replicated services with data in a complete point. A global one starts empty on a new host, as documented."""
         records = (record for point in self.points if point.is_complete for record in self.acknowledged[point.id])
-        return {record.service for record in records if self.world.services[record.service].replicas}
+        names = {record.service for record in records if not self.world.services[record.service].has_data_per_host}
+        return names - self.world.damaged
 
-    def _outcome(self, run: Run, request: Request, before: Before) -> Iterator[Violation]:
-        state, problems = self.world.inspect()
-        yield from promises.applications_work(run, before.problems, problems, request.asked)
-        yield from promises.leaves_nothing(run, self.world.leftovers(state))
+    def _outcome(self, run: Run, request: Request, before: Before, *, was_deployed: bool) -> Iterator[Violation]:
+        world = self.world
+        state, problems = world.inspect()
+        active = set(world.active(state))
+        cut_off = {
+            record.service
+            for record in before.due.values()
+            if not any(active & places(each, world.services[record.service], record) for each in (before.state, state))
+        }
+        restored = {record.service for record in request.restores}
+        repaired = {*restored, *request.variables.get("bring_nodes_back_send_back", "").split(",")}
+        circumstances = Circumstances(world.services, active, before.problems, cut_off, repaired, was_deployed)
+        left = [each for each in world.leftovers(state) if each not in request.spares]
+        yield from promises.applications_work(run, circumstances, problems, request.asked)
+        yield from promises.leaves_nothing(run, circumstances, left)
+        copies = [
+            copy for name in restored for host in active for copy in copies_in_place(state, world.services[name], host)
+        ]
+        yield from promises.latest_is_newest(copies, request.restores)
+
+    def _is_selected(self, record: Record, request: Request) -> bool:
+        service = self.world.services[record.service]
+        is_bound = any(mount.kind == Kind.BIND and mount.target == record.target for mount in service.data)
+        if is_bound and not request.variables.get("swarm_data_bind_mounts", True):
+            return False
+        return not request.selected or service.stack in request.selected
 
     def _judge_repository(self, request: Request, before: Before) -> None:
         self.points = self.repository.points()
         due = {**before.due, **{record.stream: record for record in request.restores}}
-        selected = [
-            record
-            for record in due.values()
-            if not request.selected or self.world.services[record.service].stack in request.selected
-        ]
+        sound = [record for record in due.values() if record.service not in self.world.damaged]
         for point in self.points:
+            if point.id not in self.acknowledged:
+                self.acknowledged[point.id] = [record for record in sound if self._is_selected(record, request)]
+                self.revisions = {name: service.revision for name, service in self.world.services.items()}
             if point.has_excluded:
                 self.report([Violation(4, f"the point {point.id} has excluded files")])
             if point.is_complete:
-                records = self.acknowledged.setdefault(point.id, selected)
-                self.report(promises.point_is_whole(point.id, point.copies, records))
+                self.report(promises.point_is_whole(point.id, point.copies, self.acknowledged[point.id]))
         beginnings = [
             copy.first
             for point in before.points

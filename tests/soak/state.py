@@ -10,14 +10,15 @@ import hashlib
 import http.client
 import json
 import os
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from soak.applications import PAGE_SIZE
 from soak.records import SUFFIX, Copy, copies_in
-from soak.stacks import MESH, NETWORK, PAGE_SIZE, Json
+from soak.services import MESH, NETWORK, PROVIDED_FILE, VOLUMES, Json
 
 from quorate_lab import Host, LabError
 from quorate_lab.process import in_parallel
@@ -36,6 +37,10 @@ class Task:
     is_paused: bool = False
     pid: int = 0
     address: str = ""
+    #: The targets of the mounts in which it finds what provisioning has put there.
+    provided: frozenset[str] = frozenset()
+    #: The most items that one of its spools has.
+    spooled: int = 0
 
 
 @dataclass(frozen=True)
@@ -51,11 +56,15 @@ class Machine:
     tasks: tuple[Task, ...] = ()
     #: The labels of each volume.
     volumes: dict[str, dict[str, str]] = field(default_factory=dict)
-    #: All records on its disks, whether a task uses them or not.
-    copies: tuple[Copy, ...] = ()
+    #: All records on its disks, by directory, whether a task uses them or not.
+    directories: dict[str, list[Copy]] = field(default_factory=dict)
     #: Directories of swarm state beside the one in use.
     states_set_aside: frozenset[str] = frozenset()
     archives: frozenset[str] = frozenset()
+
+    @property
+    def copies(self) -> list[Copy]:
+        return [copy for copies in self.directories.values() for copy in copies]
 
 
 @dataclass(frozen=True)
@@ -66,7 +75,7 @@ class Swarm:
     settings: Json
     nodes: list[Json]
     services: dict[str, Json]
-    #: The IDs of secrets and networks, by name.
+    #: The IDs of secrets, configs and networks, by name.
     objects: dict[str, str]
 
 
@@ -78,6 +87,10 @@ class State:
     @property
     def tasks(self) -> list[Task]:
         return [task for machine in self.machines.values() for task in machine.tasks]
+
+    @property
+    def copies(self) -> list[Copy]:
+        return [copy for machine in self.machines.values() for copy in machine.copies]
 
 
 def get(host: Host, path: str, timeout: float = 15) -> Any:
@@ -98,19 +111,19 @@ def observe(hosts: Sequence[Host], *, has_quorum: bool = True) -> State:
 
 def _swarm(host: Host) -> Swarm | None:
     answers = []
-    for path in ("/swarm", "/nodes", "/services", "/secrets", "/networks"):
+    for path in ("/swarm", "/nodes", "/services", "/secrets", "/configs", "/networks"):
         answers.append(get(host, path))
         if answers[-1] is None:
             return None
-    settings, nodes, services, secrets, networks = answers
-    objects = {secret["Spec"]["Name"]: secret["ID"] for secret in secrets}
+    settings, nodes, services, secrets, configs, networks = answers
+    objects = {each["Spec"]["Name"]: each["ID"] for each in [*secrets, *configs]}
     objects |= {network["Name"]: network["Id"] for network in networks if network["Scope"] == "swarm"}
     return Swarm(host.name, settings, nodes, {service["Spec"]["Name"]: service for service in services}, objects)
 
 
 def _machine(host: Host) -> Machine:
     on_disk: Json = {
-        "copies": tuple(copies_on(host)),
+        "directories": _directories(host),
         "states_set_aside": frozenset(path.name for path in host.docker_directory.glob("swarm.*")),
         "archives": frozenset(path.name for path in host.disk.glob("var/backups/quorate-swarm*/*")),
     }
@@ -129,12 +142,19 @@ def _machine(host: Host) -> Machine:
     return Machine(host.name, role, info["Swarm"]["NodeID"], f"{host.pid}/{engine}", tuple(tasks), volumes, **on_disk)
 
 
-def copies_on(host: Host) -> Iterator[Copy]:
-    for root in (host.docker_directory / "volumes", host.disk / "srv"):
+def _directories(host: Host) -> dict[str, list[Copy]]:
+    found = {}
+    for path, root in ((VOLUMES, host.docker_directory / "volumes"), ("/srv", host.disk / "srv")):
         for directory, dummy, names in os.walk(root):
-            for name in names:
-                if name.endswith(SUFFIX):
-                    yield from _copies_of(Path(directory, name))
+            files = [Path(directory, name) for name in names if name.endswith(SUFFIX)]
+            found[path + directory.removeprefix(str(root))] = [copy for file in files for copy in _copies_of(file)]
+    return found
+
+
+def _spooled(file: Path) -> int:
+    with suppress(OSError):
+        return sum(name.startswith(f"{file.name}.") for name in os.listdir(file.parent))
+    return 0
 
 
 def _copies_of(file: Path) -> list[Copy]:
@@ -151,8 +171,10 @@ def _task(host: Host, container: Json) -> Task | None:
     service, slot, dummy = name.split(".")
     pid = details["State"]["Pid"]
     root = host.disk / f"proc/{pid}/root"
-    files = [root / mount["Destination"].lstrip("/") / f"{service}{SUFFIX}" for mount in details["Mounts"]]
-    return Task(
+    mounts = {mount["Destination"]: root / mount["Destination"].lstrip("/") for mount in details["Mounts"]}
+    files = [path / f"{service}{SUFFIX}" for path in mounts.values()]
+    provided = [target for target, path in mounts.items() if any(map(os.path.isfile, (path, path / PROVIDED_FILE)))]
+    task = Task(
         service=service,
         slot=slot if slot.isdigit() else host.name,
         host=host.name,
@@ -161,7 +183,10 @@ def _task(host: Host, container: Json) -> Task | None:
         is_paused=details["State"]["Paused"],
         pid=pid,
         address=details["NetworkSettings"]["Networks"].get(NETWORK, {}).get("IPAddress", ""),
+        provided=frozenset(provided),
+        spooled=max(map(_spooled, files), default=0),
     )
+    return task if os.path.exists(root) else None  # it has ended while its files were read
 
 
 def broken_links(hosts: Sequence[Host], state: State) -> list[tuple[str, str]]:
@@ -180,6 +205,12 @@ def broken_links(hosts: Sequence[Host], state: State) -> list[tuple[str, str]]:
         return [(task.host, peer.host) for peer in peers if f"{peer.address} {PAGE_SIZE}" not in answers]
 
     return [pair for pairs in in_parallel(unreached, tasks) for pair in pairs]
+
+
+def phase_of_move(settings: Json | None) -> str:
+    """The phase that a swarm's settings record, as in docs/label_formats.md. Empty without an unfinished move."""
+    record = settings["Spec"]["Labels"].get("quorate.swarm.move") if settings else None
+    return str(json.loads(record)["phase"]) if record else ""
 
 
 def digest(value: object) -> str:

@@ -7,30 +7,33 @@
 from __future__ import annotations
 
 import base64
+import re
 import time
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from helpers.backup import ask, modules
 from helpers.moving import is_transfer
-from soak import promises
-from soak.promises import LOST, Problem
-from soak.records import Ledger, Record
-from soak.stacks import NETWORK, SECRET, Json, Service
-from soak.state import State, Swarm, broken_links, copies_on, get, observe
+from soak import preparation, promises
+from soak.problems import CUT, DOWN, Problem, copies_in_place, is_working, link_problems, places, task_problems
+from soak.records import Copy, Ledger, Record
+from soak.services import CONFIG, NETWORK, SECRET, Intent, Json, Service
+from soak.state import State, Swarm, broken_links, get, observe
 
 from quorate_lab import Host, Lab, LabError
 from quorate_lab.process import in_parallel, wait_until
 
 
 def within(seconds: float, condition: Callable[[], Any], interval: float = 0.7) -> bool:
-    """Ask *condition* until it is true or the time is over."""
+    """Ask *condition* until it is true or the time is over, less and less often."""
     end = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > end:
             return False
         time.sleep(interval)
+        interval = min(interval * 1.4, 4)
     return True
 
 
@@ -40,6 +43,8 @@ class World:
         members: The hosts that have joined the swarm.
         drained: Those that the operator wants drained.
         has_quorum: False while managers are known to have none.
+        moved: The services that were moved since the last deployment.
+        damaged: The services whose files were spoilt in place.
     """
 
     def __init__(self, lab: Lab, ledger: Ledger, services: Iterable[Service]) -> None:
@@ -48,6 +53,8 @@ class World:
         self.services = {service.name: service for service in services}
         self.members = set(lab.hosts)
         self.drained: set[str] = set()
+        self.moved: set[str] = set()
+        self.damaged: set[str] = set()
         self.has_quorum = True
         self.addresses = {name: host.address for name, host in lab.hosts.items()}
         self._unused_addresses = iter(lab.network.addresses()[20:])
@@ -92,14 +99,42 @@ class World:
         """Look at the applications. The ledger follows each task that has continued its own data."""
         due = self.ledger.due()
         state = self.observe()
-        active = [name for name in self.members - self.drained if state.machines[name].role in ("manager", "worker")]
-        problems = promises.task_problems(state, self.services.values(), active, due)
+        problems = task_problems(state, self.services.values(), self.active(state), due)
+        for copy in self._copies_in_use(state):
+            if copy.stream not in due or copy.has(due[copy.stream]):
+                self.ledger.adopt(copy)
+        return state, problems + link_problems(broken_links(self.hosts, state))
+
+    def _copies_in_use(self, state: State) -> Iterator[Copy]:
         for task in state.tasks:
-            if task.service in self.services and promises.is_working(task, self.services[task.service]):
-                for stream, copy in task.copies.items():
-                    if stream not in due or copy.has(due[stream]):
-                        self.ledger.adopt(copy)
-        return state, problems + promises.link_problems(broken_links(self.hosts, state))
+            if self.services[task.service].runs and is_working(task, self.services[task.service]):
+                yield from task.copies.values()
+        for service in self.services.values():
+            if not service.runs:
+                for host in service.eligible(self.members):
+                    yield from copies_in_place(state, service, host)
+
+    def active(self, state: State) -> list[str]:
+        """The hosts that can run tasks."""
+        return [name for name in self.members - self.drained if state.machines[name].role in ("manager", "worker")]
+
+    def of_stack(self, *stacks: str) -> list[str]:
+        return [name for name, service in self.services.items() if service.stack in stacks]
+
+    def redefine(self, name: str, **changes: Any) -> None:
+        """Edit a stack file."""
+        self.services[name] = replace(self.services[name], **changes)
+
+    def follow_move(self, names: Iterable[str]) -> None:
+        """Write the constraints that these services have now into their stack files."""
+        swarm = self.swarm()
+        hostnames = {node["ID"]: node["Description"].get("Hostname") for node in swarm.nodes}
+        for name in names:
+            constraints = swarm.services[name]["Spec"]["TaskTemplate"].get("Placement", {}).get("Constraints", [])
+            self.moved.add(name)
+            self.redefine(name, pin="")
+            for pin, node in re.findall(r"node\.(id|hostname) ?== ?(\w+)", " ".join(constraints)):
+                self.redefine(name, pin=pin, homes=(hostnames.get(node, node),))
 
     def problems(self, patience: float = 0) -> list[Problem]:
         """The problems that are left after at most *patience* seconds."""
@@ -107,19 +142,19 @@ class World:
 
         def are_gone() -> bool:
             found[:] = self.inspect()[1]
-            return all(problem.kind in (promises.LEFT, LOST) for problem in found)
+            return not any(problem.kind in (DOWN, CUT) for problem in found)
 
         within(patience, are_gone)
         return found
 
     def leftovers(self, state: State | None = None) -> list[tuple[str, str]]:
-        return promises.leftovers(state or self.observe(), self.services, self.drained)
+        return promises.leftovers(state or self.observe(), self.services, self.drained, self.moved)
 
     def destroyed(self) -> list[Record]:
-        """The newest record of each stream whose data is on no disk."""
+        """The newest record of each stream whose data no host has in place."""
         due = self.ledger.due().values()
-        copies = [copy for host in self.hosts for copy in copies_on(host)]
-        return [record for record in due if not any(copy.has(record) for copy in copies)]
+        state = self.observe()
+        return [record for record in due if not places(state, self.services[record.service], record)]
 
     def settle(self, absent: Collection[str] = ()) -> None:
         """Wait until Swarm has reacted to what has happened. The hosts *absent* run, but cannot reach a manager."""
@@ -134,11 +169,14 @@ class World:
         up = {each.node_id for each in state.machines.values() if each.node_id and each.name not in absent}
         if any(node["Status"]["State"] != ("ready" if node["ID"] in up else "down") for node in state.swarm.nodes):
             return False
-        working = {
-            task.container
-            for task in state.tasks
-            if task.service in self.services and promises.is_working(task, self.services[task.service])
-        }
+        if any(self._is_updating(service) for service in state.swarm.services.values()):
+            return False
+        services = {each["ID"]: self.services[name] for name, each in state.swarm.services.items()}
+        tasks = [task for task in tasks if task["ServiceID"] in services]
+        if any(services[task["ServiceID"]].is_job and task.get("NodeID") in up and _is_busy(task) for task in tasks):
+            return False
+        tasks = [task for task in tasks if services[task["ServiceID"]].runs]
+        working = {task.container for task in state.tasks if is_working(task, self.services[task.service])}
         unwanted = {
             _container(task) for task in tasks if task["DesiredState"] != "running" and task.get("NodeID") in up
         }
@@ -150,6 +188,11 @@ class World:
             for task in wanted
         )
 
+    def _is_updating(self, service: Json) -> bool:
+        return (
+            self.services[service["Spec"]["Name"]].runs and service.get("UpdateStatus", {}).get("State") == "updating"
+        )
+
     def wait_for_modules(self) -> None:
         """Wait until the hosts have finished what a killed controller has begun. A transfer waits for the rerun."""
         within(180, lambda: all(is_transfer(pid) for host in self.hosts if host.pid for pid in modules(host)))
@@ -157,38 +200,57 @@ class World:
     def install(self) -> None:
         """Deploy the stacks for the first time."""
         self.ask("POST", "/networks/create", {"Name": NETWORK, "Driver": "overlay"})
+        self.ask("POST", "/configs/create", {"Name": CONFIG, "Data": base64.b64encode(b"settings").decode()})
         self.create_secret(SECRET)
         for name in self.lab.hosts:
             self.provision(name)
             self.label(name)
+        swarm = self.swarm()
+        stopped = [name for name, service in self.services.items() if service.intent == Intent.STOPPED]
+        for name in stopped:
+            self.redefine(name, intent=Intent.RUNNING)
         for service in self.services.values():
-            if service.preparation:
-                self.lab.hosts[service.homes[0]].run(service.preparation)
+            if service.homes:
+                self.prepare(service.homes[0], [*preparation.image(service), *preparation.first_data(service)])
         for service in self.services.values():
-            self._create(service)
-        self.problems(patience=90)
+            self._create(service, swarm)
+        self.problems(patience=120)
+        self.settle()
+        for name in stopped:
+            self.redefine(name, intent=Intent.STOPPED)
         self.deploy()
+        self.settle()
         problems = self.problems(patience=30)
         if problems:
             raise LabError(f"the stacks do not start: {problems[0].message}")
-        wait_until(lambda: all(map(self.ledger.has_heard, self.ledger.due())), timeout=30, what="acknowledgements")
+        wait_until(lambda: self._has_begun(stopped), timeout=60, what="acknowledgements")
 
-    def _create(self, service: Service) -> None:
+    def _has_begun(self, stopped: Collection[str]) -> bool:
+        state, dummy = self.inspect()
+        written = [each.stream for each in self.ledger.due().values() if self.services[each.service].writes]
+        jobs = {name for name, service in self.services.items() if service.is_job}
+        return (
+            all(map(self.ledger.has_heard, written))
+            and jobs == {run.service for run in self.ledger.job_runs}
+            and not any(task.service in stopped for task in state.tasks)
+        )
+
+    def _create(self, service: Service, swarm: Swarm) -> None:
         """An unpinned service starts on its homes, so that the seed decides where its data is."""
-        swarm = self.swarm()
-        spec = self._spec(service, swarm)
         if service.homes and not service.pin:
-            others = [name for name in self.lab.hosts if name not in service.homes]
-            spec["TaskTemplate"]["Placement"]["Constraints"] = [f"node.hostname!={name}" for name in others]
-        ask(self.lab.hosts[swarm.manager], "POST", "/services/create", spec)
+            others = [f"node.hostname!={name}" for name in self.lab.hosts if name not in service.homes]
+            service = replace(service, rules=(*service.rules, *others))
+        ask(self.lab.hosts[swarm.manager], "POST", "/services/create", self._spec(service, swarm))
 
     def _spec(self, service: Service, swarm: Swarm) -> Json:
         ready = [node for node in swarm.nodes if node["Status"]["State"] != "down"]
         nodes = {node["Description"].get("Hostname"): node["ID"] for node in [*swarm.nodes, *ready]}
         return service.spec(self.lab.network.gateway, {**nodes, **swarm.objects})
 
-    def deploy(self) -> None:
-        """Write the spec of each service again, as `docker stack deploy` of unchanged files does."""
+    def deploy(self, names: Iterable[str] | None = None, *, force: bool = False) -> None:
+        """Write the specs of these services, or of all, as `docker stack deploy` does. That can start jobs again."""
+        names = list(self.services if names is None else names)
+        self.moved -= set(names)
         swarm = self.swarm()
         manager = self.lab.hosts[swarm.manager]
 
@@ -197,11 +259,19 @@ class World:
             if not current:
                 return False
             spec = self._spec(service, swarm)
-            spec["TaskTemplate"]["ForceUpdate"] = current["Spec"]["TaskTemplate"].get("ForceUpdate", 0)
+            spec["TaskTemplate"]["ForceUpdate"] = current["Spec"]["TaskTemplate"].get("ForceUpdate", 0) + force
             path = f"/services/{current['ID']}/update?version={current['Version']['Index']}"
             return bool(manager.api("POST", path, spec)[0] == 200)
 
-        in_parallel(lambda service: within(20, lambda: update(service)), self.services.values())
+        in_parallel(lambda service: within(20, lambda: update(service)), [self.services[name] for name in names])
+
+    def start_scheduled_jobs(self) -> None:
+        """Do what swarm-cronjob does, and wait until each job has begun."""
+        jobs = {name for name, service in self.services.items() if service.is_scheduled}
+        known = len(self.ledger.job_runs)
+        if jobs:
+            self.deploy(jobs, force=True)
+            within(60, lambda: jobs <= {run.service for run in self.ledger.job_runs[known:]})
 
     def create_secret(self, name: str) -> None:
         self.ask("POST", "/secrets/create", {"Name": name, "Data": base64.b64encode(name.encode()).decode()})
@@ -221,11 +291,40 @@ class World:
         while self.drained:
             self.update_node(self.drained.pop(), "--availability", "active")
 
-    def provision(self, name: str) -> None:
-        """Create the empty directories that the services of a host need."""
+    def prepare(self, name: str, commands: Iterable[str]) -> None:
+        if script := "\n".join(commands):
+            self.lab.hosts[name].run(["sh", "-ec", script])
+
+    def provision(self, name: str, *, with_directories: bool = True) -> None:
+        """Give a host the files that its services read, and empty directories for their data."""
+        commands: list[str] = []
         for service in self.services.values():
-            if service.directories and name in service.homes:
-                self.lab.hosts[name].run(["mkdir", "-p", *service.directories])
+            if not service.pin or name in service.homes:
+                commands += preparation.provided_files(service)
+                commands += preparation.empty_directories(service) if with_directories else ()
+        self.prepare(name, commands)
+
+    def join(self, name: str) -> None:
+        """Boot a worker, and join it by hand."""
+        self.add(name, self.lab.engine)
+        swarm = self.swarm()
+        request = {
+            "ListenAddr": "0.0.0.0:2377",
+            "AdvertiseAddr": self.addresses[name],
+            "RemoteAddrs": [self.addresses[swarm.manager]],
+            "JoinToken": swarm.settings["JoinTokens"]["Worker"],
+        }
+        ask(self.lab.hosts[name], "POST", "/swarm/join", request)
+        self.members.add(name)
+        self.problems(patience=60)
+        self.settle()
+
+    def retire(self, name: str) -> None:
+        """Destroy a host for good, with the data that belongs to it."""
+        self.destroy([name])
+        for record in self.ledger.due().values():
+            if record.slot == name:
+                self.ledger.forget(record.stream)
 
     def destroy(self, names: Sequence[str]) -> None:
         in_parallel(Host.kill, [self.lab.hosts[name] for name in names])
@@ -237,6 +336,7 @@ class World:
         if not keeps_address:
             self.addresses[name] = next(self._unused_addresses)
         self.lab.add(name, address=self.addresses[name], engine=engine)
+        self.provision(name, with_directories=False)
 
     def renumber(self, name: str) -> None:
         host, old = self.lab.hosts[name], self.addresses[name]
@@ -250,6 +350,11 @@ class World:
 
 def _container(task: Json) -> str:
     return str(task["Status"].get("ContainerStatus", {}).get("ContainerID", ""))[:12]
+
+
+def _is_busy(task: Json) -> bool:
+    has_ended = task["Status"]["State"] in ("complete", "failed", "rejected", "shutdown", "pending")
+    return task["DesiredState"] in ("running", "complete") and not has_ended
 
 
 def _is_rejected_again(task: Json, tasks: Sequence[Json]) -> bool:

@@ -1,0 +1,176 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What an operator does in many episodes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from helpers.backup import is_healthy
+from soak import promises
+from soak.promises import Run, Violation
+from soak.records import Record
+from soak.services import FRONT
+from soak.session import Abandoned, Request, Session
+from soak.world import World, within
+
+
+def mend(session: Session) -> None:
+    """Do what an operator does after an incident. The applications must work afterwards."""
+    world = session.world
+    world.settle()
+    if not world.problems(patience=10) and not world.drained and not world.leftovers():
+        return
+    advice = consult_health(session)
+    world.activate()
+    world.settle()
+    destroyed = _give_up_unsaved(session)
+    if destroyed:
+        stacks = sorted({world.services[record.service].stack for record in destroyed})
+        nodes = ",".join(f"{name}={name}" for name in world.lab.hosts)
+        request = data_restore(session, stacks)
+        session.play(request.given(restore_data_nodes=nodes))
+    if world.problems(patience=10) or world.leftovers():
+        services = ",".join(promises.services_to_send_back(advice))
+        variables = {"bring_nodes_back_send_back": services} if services else {}
+        session.play(Request("bring_nodes_back", variables, asked=everything(world)))
+    problems = world.problems(patience=30)
+    if problems:
+        session.report(Violation(8, f"after every remedy, {problem.message}") for problem in problems)
+        raise Abandoned
+
+
+def _give_up_unsaved(session: Session) -> list[Record]:
+    """Returns what a restore owes of the destroyed data. A host's own data may have begun after the last backup."""
+    world, latest = session.world, session.latest()
+    owed = []
+    for record in world.destroyed():
+        if record.stream not in latest and world.services[record.service].has_data_per_host:
+            world.ledger.forget(record.stream)
+        else:
+            owed.append(latest.get(record.stream, record))
+    return owed
+
+
+def consult_health(session: Session) -> Run:
+    """Run `health`, and paste its docker commands. A deployment then ends the pins that these have added."""
+    world = session.world
+    run = session.play(Request("health", {"health_fault_tolerance": 0}, must_succeed=False))
+    sound = [name for name, service in world.services.items() if not service.is_broken]
+    commands = promises.remedies(run, [*sound, *world.lab.hosts])
+    for command in commands:
+        session.paste(command)
+    if commands:
+        world.deploy()
+        world.settle()
+    return run
+
+
+def everything(world: World) -> list[str]:
+    """The services that a recovery brings back. A global one starts on a fresh host without its data, as documented."""
+    return [name for name, service in world.services.items() if not (service.data and service.has_data_per_host)]
+
+
+def data_stacks(world: World) -> list[str]:
+    return sorted({service.stack for service in world.services.values() if service.data})
+
+
+def back_up(session: Session, *, anew: bool = False) -> None:
+    """Make a recovery point, unless all data is in one."""
+    if anew or session.world.ledger.due().keys() - session.latest().keys():
+        known = {point.id for point in session.points}
+        run = session.play(Request("backup_data"))
+        has_point = any(each.is_complete and each.id not in known for each in session.points)
+        session.require(run.status != 0 or has_point, "there is a point")
+
+
+def data_restore(session: Session, stacks: Sequence[str]) -> Request:
+    services = session.world.of_stack(*stacks)
+    due = session.world.ledger.due()
+    records = [each for each in session.latest().values() if each.service in services and each.stream in due]
+    selection = ",".join(f"stack/{stack}" for stack in stacks)
+    return Request("restore_data", {"restore_data": selection}, asked=services, restores=records)
+
+
+def replace_hosts(session: Session, names: Sequence[str], *, keep_addresses: bool) -> None:
+    """Destroy hosts and boot fresh ones, which may have the other image store."""
+    world = session.world
+    version = world.lab.engine.partition("+")[0]
+    engine = version if version == "20.10" else session.rng.choice((version, f"{version}+containerd"))
+    is_provisioned = session.rng.random() < 0.5
+    where = "the same" if keep_addresses else "new"
+    session.note(f"lose {', '.join(names)}; fresh hosts have engine {engine} and {where} addresses")
+    world.destroy([name for name in names if name in world.lab.hosts])
+    for name in names:
+        world.add(name, engine, keeps_address=keep_addresses)
+        if is_provisioned:
+            world.provision(name)
+
+
+def restore(
+    session: Session, names: Sequence[str], *, keep_addresses: bool, moved: Collection[str] = (), **source: object
+) -> None:
+    """Lose these hosts, among them all managers, and restore `latest` without the inventory's declarations.
+
+    The services *moved* have got another home since the last backup.
+    """
+    world = session.world
+    variables: dict[str, object] = {"swarm_recovery_point": "latest", "swarm_disposable_volumes": None, **source}
+    if not keep_addresses:
+        variables["restore_move_address"] = True
+        variables["restore_lost_managers"] = [world.addresses[name] for name in world.managers]
+    cluster = world.swarm().settings["ID"]
+    world.has_quorum = False
+    replace_hosts(session, names, keep_addresses=keep_addresses)
+    records = _give_up_unsaved(session)
+    session.operate(Request("restore", variables, asked=world.services, restores=records, joins=names, moves=moved))
+    swarm = world.swarm()
+    session.require(swarm.settings["ID"] == cluster, "the swarm has its former ID")
+    specs = {name: service["Spec"] for name, service in swarm.services.items()}
+    session.report(promises.archive_is_newest(specs, session.revisions))
+    for name, revision in session.revisions.items():
+        world.redefine(name, revision=revision)
+    require_quorum(session)
+
+
+def require_quorum(session: Session) -> None:
+    hosts = session.world.lab.hosts
+    is_whole = within(30, lambda: all(is_healthy(hosts[name]) for name in session.world.managers))
+    session.require(is_whole, "every manager is reachable and every node is ready")
+
+
+def cold_backup() -> Request:
+    return Request("backup", {"backup_method": "cold", "backup_allow_control_plane_outage": True})
+
+
+def check_health(session: Session) -> None:
+    """Run `health` with its defaults on a swarm that works as intended, and have it look for a backup if there is one."""
+    session.play(Request("health", {"health_backup_hours": 26} if session.points else {}))
+
+
+def ordinary_day(session: Session) -> None:
+    """The scheduled jobs run, and new versions are deployed of services that cannot leave their data by that."""
+    world = session.world
+    safe = [name for name, each in world.services.items() if each.runs and (each.pin or not each.data)]
+    names = sorted({FRONT, session.rng.choice(safe)})
+    session.note(f"run the scheduled jobs, and deploy new versions of {', '.join(names)}")
+    former = {task.container for task in world.observe().tasks if task.service in names}
+    for name in names:
+        world.redefine(name, revision=world.services[name].revision + 1)
+    world.deploy(names)
+    world.start_scheduled_jobs()
+    within(90, lambda: not any(task.container in former for task in world.observe().tasks))
+    world.settle()
+    world.problems(patience=30)
+
+
+def pass_time(session: Session) -> None:
+    """Up to three nightly backups. The last one may be older than the last deployment."""
+    back_up(session, anew=True)
+    for dummy in range(session.rng.choice((0, 1, 1, 2))):
+        ordinary_day(session)
+        back_up(session, anew=True)
+    if session.rng.random() < 0.5:
+        ordinary_day(session)

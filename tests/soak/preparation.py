@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The shell scripts with which an operator prepares a host for a service."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from soak.records import SUFFIX
+from soak.services import BUSYBOX, PROVIDED_FILE, Kind, Mount, Service
+
+#: The writer of the records that a service only reads.
+_OPERATOR = "0" * 12
+
+
+def provided_files(service: Service) -> Iterator[str]:
+    for mount in service.provided:
+        file = mount.source if mount.is_file else f"{mount.source}/{PROVIDED_FILE}"
+        yield f"mkdir -p {file.rpartition('/')[0]}; echo settings > {file}"
+
+
+def empty_directories(service: Service) -> Iterator[str]:
+    for mount in service.data:
+        if mount.kind in (Kind.BIND, Kind.BOUND):
+            yield f"mkdir -p {mount.directories()[0]}"
+
+
+def image(service: Service) -> Iterator[str]:
+    if service.is_built:
+        yield f"docker create --name build {BUSYBOX}; docker commit build {service.image}; docker rm build"
+
+
+def volume(mount: Mount, slot: str = "1") -> Iterator[str]:
+    if mount.kind != Kind.BIND:
+        options = "".join(f" --opt {name}={value}" for name, value in mount.driver_options().items())
+        yield f"docker volume create{options} {mount.name(slot)}"
+    yield f"mkdir -p {mount.directories(slot)[0]}"
+
+
+def first_data(service: Service) -> Iterator[str]:
+    """What its home needs before the first deployment. Swarm creates ordinary volumes."""
+    for mount, stream in zip(service.data, service.streams("1"), strict=True):
+        directory, *links = mount.directories()
+        if mount.subpath or links or not service.writes:
+            yield from volume(mount)
+        for link in links:
+            yield f"[ -L {link} ] || {{ rmdir {link}; ln -s {directory} {link}; }}"
+        if not service.writes:
+            yield f"echo record {stream} 1 {_OPERATOR} > {directory}/{service.name}{SUFFIX}"

@@ -144,7 +144,7 @@ class History:
     @staticmethod
     def _require_damage(error: SwarmError) -> None:
         """Trouble with the connection is no reason to restore older data, nor is the point of a later release."""
-        if not shows_damage(error) and not (isinstance(error, BadArchive) and "this release" not in error.cause):
+        if not shows_damage(error) and not (isinstance(error, BadArchive) and "version" not in error.details):
             raise error
 
 

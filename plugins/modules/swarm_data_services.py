@@ -42,9 +42,9 @@ options:
       activity:
         description:
           - What the service was doing when the stop was planned. With V(running), it is not stopped if it has finished since.
-          - With the other values, its tasks are placed but not waited for. A V(resting) job starts once the other services run.
+          - With V(resting), V(failing) or V(never started), its tasks are placed but not waited for.
+            A V(resting) job starts once the other services run.
         type: str
-        choices: [running, resting, failing, never started]
         version_added: 1.2.0
       former_nodes:
         description: The nodes of the slots before the restore. They are recorded, so that it can be cancelled.
@@ -90,7 +90,7 @@ SERVICE: dict[str, t.Any] = {
     "id": {"type": "str", "required": True},
     "nodes": {"type": "list", "elements": "str", "required": True},
     "constraints": {"type": "list", "elements": "str"},
-    "activity": {"type": "str", "choices": ["running", "resting", "failing", "never started"]},
+    "activity": {"type": "str"},
     "former_nodes": {"type": "list", "elements": "str"},
     "recovery_point": {"type": "str"},
     "choice": {"type": "dict"},

@@ -78,21 +78,18 @@ def test_lost_packs_are_repaired_by_the_printed_commands(lab_factory, playbook, 
         def lose_pack(repository: Path) -> None:
             max(repository.glob("volumes/data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
 
-        def repair() -> None:
-            (command,) = set(
-                re.findall(r"RESTIC_PASSWORD=.+? rebuild-index", words(playbook(lab, "list_backups", site)))
-            )
-            subprocess.run(["sh", "-c", command], check=True)
+        def repair(run) -> None:
+            subprocess.run(["sh", "-c", re.search("RESTIC_PASSWORD=.+ rebuild-index", run.readable())[0]], check=True)
 
         lose_pack(main)
         said = failure_of(playbook(lab, "backup_data", site, check_rc=False))
         assert "is INCOMPLETE. The repository had lost content of volume photos of m1" in said
-        repair()
+        repair(playbook(lab, "list_backups", site))
 
         lose_pack(far)
-        said = failure_of(playbook(lab, "backup_data", site, check_rc=False))
-        assert "The repository far is DAMAGED" in said and "INCOMPLETE" not in said
-        repair()
+        run = playbook(lab, "backup_data", site, check_rc=False)
+        assert "the copy far FAILED" in failure_of(run) and "INCOMPLETE" not in failure_of(run)
+        repair(run)
 
         playbook(lab, "backup_data", site)
         assert "DAMAGED" not in words(playbook(lab, "list_backups", site))

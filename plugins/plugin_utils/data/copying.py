@@ -28,7 +28,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFa
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog, Inventory, at_once
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage import Damage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage import SEE_REPORT, Damage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import read_judgement, read_review
@@ -124,7 +124,8 @@ class _Update:
                 self._copy(batch)
         self._note_gaps()
         if self._damage:
-            self._outcome.problems.append(self._damage.describe(self._target.repository))
+            self._outcome.lines.append(f"WARNING: {self._damage.describe(self._target.repository)}")
+            self._outcome.problems.append(SEE_REPORT)
         if self._source.sheet:
             line = place_sheet(self._target.repository, self._source.cluster_id, self._source.sheet)
             self._outcome.lines.append(line)

@@ -16,6 +16,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
 
 VERSION = 1
+#: For the message of a failed task, in which Ansible would escape the quotes of a command.
+SEE_REPORT = "The repository is DAMAGED. The report above and quorate.swarm.list_backups say how to repair it."
 #: Prints Repository.node_password, given the user's password on standard input.
 _DERIVE = (
     "import hashlib, sys; print(hashlib.scrypt(sys.stdin.buffer.read().strip(), salt=sys.argv[1].encode(), "

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.point_copies import CopyStats, report_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import password_line, unlock_key_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import SwarmFacts, facts_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage import SEE_REPORT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Point,
     size_text,
@@ -319,7 +320,8 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         summary.lines.append(f"Removed older recovery points: {', '.join(stored.removed)}")
     summary.lines += stored.retention_lines
     if stored.damage:
-        summary.failures.append(f"{subject}: {stored.damage}")
+        summary.lines.append(f"WARNING: {stored.damage}")
+        summary.failures.append(f"{subject}: {SEE_REPORT}")
     if stored.is_retention_postponed:
         summary.lines.append(f"WARNING: retention is left to the next backup. {stored.retention_problem}")
     elif stored.retention_problem:

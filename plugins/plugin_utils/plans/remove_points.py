@@ -47,7 +47,7 @@ def begin(play: Play) -> Request:
 @PLANNER.phase(required=["__remove_points_preview", "__remove_points_listed"])
 def plan(play: Play) -> Plan:
     ids, preview, repository = begin(play).ids, play.required("preview", RemovedPoints), _repository(play)
-    warnings = [f"WARNING: {problem}" for problem in repository.problems]
+    warnings = [f"WARNING: {problem}" for problem in (*repository.problems, repository.damage) if problem]
     if not ids:
         lines = [*point_lines(repository.name, repository.points), *warnings]
         if repository.points:

@@ -24,7 +24,7 @@ def scheduler(api, clock):
 def change(run_module):
     def run(state, *, check=False, constraints=None, **nodes):
         services = [
-            {"id": f"id-{name}", "nodes": [f"id-{node}" for node in own], "constraints": constraints}
+            {"id": f"id-{name}", "nodes": [f"id-{node}" for node in own], "constraints": constraints, "activity": None}
             for name, own in nodes.items()
         ]
         return run_module(swarm_data_services.main, state=state, services=services, recovery_point="P", check=check)

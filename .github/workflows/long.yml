@@ -68,10 +68,11 @@ jobs:
           - 1-10
           - 11-20
           - 21-30
+          - 31-41
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: make soak ARGS="--seeds ${{ matrix.seeds }}"
+      - run: make soak ARGS="--seeds ${{ matrix.seeds }} --length 4"

@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity impo
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import is_being_moved
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import copied_together
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Copy,
@@ -100,6 +101,7 @@ def _was_refilled_by_restore(item: DataItem, standing: Standing) -> bool:
 def suspect_warnings(point: Point) -> t.Iterator[str]:
     """Those that are due. The failures of a point already name its substitutes and its data in transit."""
     standings = point.review.data if point.review else {}
+    groups = {copy.lineage: group for group in copied_together(point) for copy in group}
     for copy in point.copies:
         standing = standings.get(copy.lineage, Standing())
         name = f"volume/{copy.source}" if copy.kind == "volume" else copy.source
@@ -110,6 +112,8 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
                 outcome = (
                     f"The last good copy, in {standing.good.point}, is kept, and a restore of latest takes that one"
                 )
+                if companions := [str(each.data) for each in groups[copy.lineage] if not each.suspect]:
+                    outcome += f", and with it the equally old {', '.join(companions)}"
             yield (
                 f"The copy of {point.describe(copy)} is SUSPECT: {copy.suspect}. {outcome}. "
                 f"If the data is as it should be, {give_up}"

@@ -212,7 +212,8 @@ def test_a_failure_spoils_only_the_copy_that_it_concerns(swarm, event, expected,
 def test_the_last_point_stays_in_which_all_volumes_of_a_task_are_good(swarm):
     swarm.apps["db"] = app("db", "db", mount("wal", "/wal"))
     wal = swarm.data["w1"]["wal"] = Stored("log")
-    nights(swarm, MB, 0, keep=LAST_1, fails=["wiki"])
+    (warning,) = suspect_warnings(nights(swarm, MB, 0, keep=LAST_1, fails=["wiki"])[1])
+    assert "and with it the equally old volume wal" in warning
     wal.size = 0
     nights(swarm, MB, keep=LAST_1, fails=["wiki"])
     assert (flaws(swarm), flaws(swarm, "wal")) == ("good shrunk companion", "good companion shrunk")

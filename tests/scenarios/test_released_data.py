@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The data repository that release 1.0.0 wrote brings its swarm back on a fresh host, and takes new recovery points."""
+"""The data repository that a release wrote brings its swarm back on a fresh host, and takes new recovery points."""
 
 from __future__ import annotations
 
@@ -9,14 +9,16 @@ import json
 import subprocess
 from pathlib import Path
 
+import pytest
+from helpers import databases
 from helpers.backup import ask
 from helpers.data import typed
 from helpers.runner import STATS
 
 from quorate_lab.process import wait_until
 
-RECORDED = Path(__file__).parents[1] / "unit/fixtures/released/1.0.0/data"
-EXPECTED = json.loads((RECORDED / "expected.json").read_text())
+RELEASED = Path(__file__).parents[1] / "unit/fixtures/released"
+RECIPES = Path(__file__).parent / "fixtures/released/1.1.0"
 
 
 def tree_in_the_task(host, service):
@@ -35,22 +37,53 @@ def tree_in_the_task(host, service):
     return entries
 
 
-def test_swarm_and_data_come_back_and_are_backed_up_again(lab_factory, playbook, tmp_path):
-    subprocess.run(["tar", "-xzf", RECORDED / "repository.tar.gz", "-C", tmp_path], check=True)
-    site = {"swarm_data_repository": {"directory": str(tmp_path / "repository"), "password": EXPECTED["password"]}}
-    whole, narrow = EXPECTED["points"].values()
+def unpacked(archive, expected, directory):
+    """The variables of a site with this repository."""
+    subprocess.run(["tar", "-xzf", archive, "-C", directory], check=True)
+    path = directory / archive.name.removesuffix(".tar.gz")
+    return {"swarm_data_repository": {"directory": str(path), "password": expected["password"]}}
+
+
+def restore_options(expected):
+    return typed(
+        swarm_recovery_point="latest",
+        restore_move_address="true",
+        restore_lost_managers=expected["address"],
+        restore_confirmed="true",
+    )
+
+
+@pytest.mark.parametrize(("release", "incomplete"), [("1.0.0", 0), ("1.1.0", 1)])
+def test_swarm_and_data_come_back_and_are_backed_up_again(lab_factory, playbook, tmp_path, release, incomplete):
+    expected = json.loads((RELEASED / release / "data/expected.json").read_text())
+    site = unpacked(RELEASED / release / "data/repository.tar.gz", expected, tmp_path)
+    newest = {source: tree for point in expected["points"].values() for source, tree in point.items()}
     with lab_factory(1, 0, form_swarm=False) as lab:
         host = lab.host("m1")
-        options = typed(swarm_recovery_point="latest", restore_move_address="true", restore_confirmed="true")
-        playbook(lab, "restore", site, [*options, *typed(restore_lost_managers=EXPECTED["address"])])
+        playbook(lab, "restore", site, restore_options(expected))
 
-        assert ask(host, "GET", "/swarm")["ID"] == EXPECTED["cluster_id"]
-        assert {each["Spec"]["Name"]: each["ID"] for each in ask(host, "GET", "/services")} == EXPECTED["services"]
-        assert tree_in_the_task(host, "notes") == narrow["notes"]
-        assert tree_in_the_task(host, "uploads") == whole["/srv/uploads"]
-        assert tree_in_the_task(host, "ledger") == whole["ledger"]
+        assert ask(host, "GET", "/swarm")["ID"] == expected["cluster_id"]
+        assert {each["Spec"]["Name"]: each["ID"] for each in ask(host, "GET", "/services")} == expected["services"]
+        assert tree_in_the_task(host, "notes") == newest["notes"]
+        assert tree_in_the_task(host, "uploads") == newest["/srv/uploads"]
+        assert tree_in_the_task(host, "ledger") == newest["ledger"]
 
         playbook(lab, "backup_data", site, typed(swarm_data_select="all,/srv/uploads"))
         points = playbook(lab, "remove_points", site, env=STATS).stats["quorate_remove_points"]["points"]
-    assert [point["complete"] for point in points] == [True] * 3
-    assert set(EXPECTED["points"]) < {point["id"] for point in points}
+    assert sorted(point["complete"] for point in points) == [False] * incomplete + [True] * 3
+    assert set(expected["points"]) < {point["id"] for point in points}
+
+
+def test_the_dumps_of_the_recipes_and_a_saved_image_come_back(lab_factory, playbook, tmp_path):
+    expected = json.loads((RECIPES / "recipes.json").read_text())
+    site = unpacked(RECIPES / "recipes.tar.gz", expected, tmp_path)
+    with lab_factory(1, 0, form_swarm=False) as lab:
+        host = lab.host("m1")
+        for kind in expected["databases"]:
+            databases.load([host], kind)
+        playbook(lab, "restore", site, restore_options(expected))
+
+        for kind, content in expected["databases"].items():
+            assert databases.Service(lab, kind, kind).container().assert_sound() == databases.Content(**content)
+            assert host.run(f"cat /var/lib/docker/volumes/{kind}-data/_data/other").stdout == "text\n"
+        assert host.docker("run", "--rm", "built:1", "ls", "/built") == "/built"

@@ -15,16 +15,24 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
 
-RECORDED = Path(__file__).with_name("fixtures") / "released/1.0.0/data"
-EXPECTED = json.loads((RECORDED / "expected.json").read_text())
+RELEASED = Path(__file__).with_name("fixtures") / "released"
+
+
+def expected_of(release):
+    return json.loads((RELEASED / release / "data/expected.json").read_text())
+
+
+EXPECTED = expected_of("1.0.0")
 #: The IDs of the point with all data, and of the later one with only the volume notes.
 WHOLE, NARROW = EXPECTED["points"]
 
 
-def unpacked(directory):
+def unpacked(directory, release="1.0.0", name="repository"):
     """A copy of it in this directory."""
-    subprocess.run(["tar", "-xzf", RECORDED / "repository.tar.gz", "--no-same-owner", "-C", directory], check=True)
-    value = {"directory": str(directory / "repository"), "password": EXPECTED["password"]}
+    subprocess.run(
+        ["tar", "-xzf", RELEASED / release / f"data/{name}.tar.gz", "--no-same-owner", "-C", directory], check=True
+    )
+    value = {"directory": str(directory / name), "password": EXPECTED["password"]}
     # Every copy has the same ID, so a cache would hide what is missing in one of them.
     return Repository.parse({**value, "environment": {"RESTIC_CACHE_DIR": f"{os.devnull}/none"}})
 
@@ -48,8 +56,8 @@ def tree_of(top):
     return _comparable(entries)
 
 
-def recorded_tree(point, source):
-    return _comparable({name: text.split() for name, text in EXPECTED["points"][point][source].items()})
+def recorded_tree(point, source, expected=EXPECTED):
+    return _comparable({name: text.split() for name, text in expected["points"][point][source].items()})
 
 
 def _comparable(entries):

@@ -1,0 +1,100 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The labels and files of release 1.1.0 still mean what fixtures/record_formats.py gave its functions."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from ansible.parsing.vault import VaultSecret
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.series_record import SeriesRecord
+from ansible_collections.quorate.swarm.plugins.module_utils.data import network_restores
+from ansible_collections.quorate.swarm.plugins.module_utils.data.restore_records import RestoreRecords
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import standalone
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.changed_settings import put_back
+from ansible_collections.quorate.swarm.plugins.module_utils.state import rejoin_record
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
+    LastMaintenance,
+    MaintenanceRecord,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import Parking, Slot
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import original_spec
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of
+from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_schedule import DEFAULTS, planned
+from ansible_collections.quorate.swarm.tests.unit.released_archives import RELEASED
+
+RECORDED = json.loads((RELEASED / "1.1.0/formats.json").read_text())
+LABELS = RECORDED["labels"]
+SINCE = "2026-12-25T07:00:00Z"
+
+
+@pytest.fixture
+def root(tmp_path):
+    for name, text in RECORDED["files"].items():
+        (tmp_path / name).write_text(text)
+    return tmp_path
+
+
+@pytest.mark.parametrize("label", RECORDED["services"])
+def test_a_temporary_change_is_undone(label):
+    specs = RECORDED["services"][label]
+    assert f"quorate.swarm.{label}" in specs["changed"]["Labels"]
+    assert original_spec(specs["changed"]) == specs["original"]
+
+
+def test_a_parked_service_can_be_released():
+    slot = Slot(1, "standby", "task", "a", "w1", replaced=True)
+    assert Parking.of({"Labels": LABELS}) == Parking((slot,), True, ({"OS": "linux"},))
+
+
+def test_the_labels_of_maintenance():
+    assert MaintenanceRecord.of(LABELS) == MaintenanceRecord("manager", "active", SINCE, "run")
+    assert LastMaintenance.of(LABELS) == LastMaintenance(SINCE, 75, "engine 28.5")
+
+
+def test_the_usual_settings_are_put_back():
+    spec = {"Labels": LABELS, "Raft": {"SnapshotInterval": 1}}
+    put_back(
+        SimpleNamespace(swarm=lambda: {"Spec": spec}, update_swarm=lambda change, attempted: spec.update(change(spec)))
+    )
+    assert spec["Raft"] == {"SnapshotInterval": 10000}
+
+
+def test_an_unfinished_rejoin(root):
+    network = rejoin_record.NetworkSettings("192.0.2.3:2377", "192.0.2.3:2400", "198.51.100.3")
+    attached = rejoin_record.AttachedContainer("c1", "tool", {"back": {"Aliases": ["alias"]}})
+    assert rejoin_record.read(root / "swarm") == rejoin_record.RejoinRecord("blue", "a", network, (attached,))
+
+
+def test_stopped_standalone_containers(root):
+    host = SimpleNamespace(state=SimpleNamespace(path=root / "swarm"))
+    assert standalone.recorded_containers(host) == [standalone.Container("c1", "tool", SINCE, True, False, "instance")]
+
+
+def test_an_unfinished_restore_of_network_storage(root):
+    volumes = SimpleNamespace(root=root, locate=lambda given: SimpleNamespace(data=(given["kind"], given["source"])))
+    assert list(network_restores.unfinished(volumes)) == [("volume", "media")]
+
+
+def test_a_path_whose_restore_failed(root):
+    assert RestoreRecords(root).awaits_data(Path("/srv/unrestored"))
+
+
+def test_the_series_of_archive_copies(root):
+    assert SeriesRecord(root, "blue").read() == {"swarm_blue_a_20261225T070000Z.tar.gz": "daily14"}
+
+
+def test_the_escrow(root):
+    escrow = escrow_of({"swarm_escrow_file": str(root / "escrow.vault")}, [("escrow", VaultSecret(b"fixture"))])
+    assert [(each.cluster_id, each.key) for each in escrow.entries()] == [("b" * 25, "SWMKEY-1-" + "A" * 43)]
+
+
+def test_a_schedule_is_written_again_unchanged():
+    options = {**DEFAULTS, "playbook": "quorate.swarm.backup_data", "inventory": True}
+    step = planned(**options, timer=True, installed="".join(RECORDED["schedule"].values())).steps["m1"]
+    assert {unit.path: unit.text for unit in step.units} == RECORDED["schedule"]

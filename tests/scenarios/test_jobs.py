@@ -95,6 +95,7 @@ def test_a_drain_and_an_engine_stop_wait_only_for_what_ran(lab_factory, playbook
             "maintain",
             f"maintain_tasks={tasks}",
             "maintain_allow_outage=true",
+            "swarm_accepted_findings=service_below_replicas:broken",
             "maintain_confirmed=true",
         )
 

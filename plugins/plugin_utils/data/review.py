@@ -10,6 +10,7 @@ import hashlib
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import copied_together
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Copy,
     Doubt,
@@ -24,7 +25,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import ARCHIVE
 
 #: A copy has shrunk drastically if the earlier one had at least these bytes, and at most this share of them is left.
-_DRASTIC = ((100, 0.0), (10_000, 0.01), (1_000_000, 0.2))
+_DRASTIC = ((1, 0.0), (10_000, 0.01), (1_000_000, 0.2))
+#: Below these bytes a volume may hold only a PID or a lock, whose loss must not hold back the data that is paused with it.
+_TINY = 100
 #: The share of its former size at which data is good again after a flaw. A newly initialised application has less.
 _RECOVERED = {Flaw.SHRUNK: 0.9, Flaw.STAND_IN: 0.5}
 #: Data is a spool while it has been emptied this often, with at most these days between two times.
@@ -49,6 +52,8 @@ def reviewed(point: Point, before: Review, observed: t.Mapping[str, Doubt], acce
         accepted: The lineages whose last good copy is given up.
     """
     standings, copies = dict(before.data), []
+    with_data = (group for group in copied_together(point) if any(copy.size >= _TINY for copy in group))
+    accompanied = {copy.lineage for group in with_data for copy in group}
     for copy in point.copies:
         standing, doubt = standings.get(copy.lineage, Standing()), observed.get(copy.lineage)
         if doubt and doubt in (IN_TRANSIT, SUBSTITUTE):  # its size says nothing about the data
@@ -58,7 +63,9 @@ def reviewed(point: Point, before: Review, observed: t.Mapping[str, Doubt], acce
             standing = dataclasses.replace(
                 standing, good=None, flaw=None, accepts_files=doubt == STAND_IN, cleared=point.id
             )
-        judged, standings[copy.lineage] = _compared(point, copy, standing, doubt)
+        judged, standings[copy.lineage] = _compared(
+            point, copy, standing, doubt, is_accompanied=copy.lineage in accompanied
+        )
         copies.append(judged)
     if point.ledger:
         known = {ARCHIVE, *(each.lineage for each in point.ledger.data)}
@@ -66,11 +73,16 @@ def reviewed(point: Point, before: Review, observed: t.Mapping[str, Doubt], acce
     return dataclasses.replace(point, copies=copies, review=Review(standings))
 
 
-def _compared(point: Point, copy: Copy, standing: Standing, observed: Doubt | None) -> tuple[Copy, Standing]:
+def _compared(
+    point: Point, copy: Copy, standing: Standing, observed: Doubt | None, *, is_accompanied: bool
+) -> tuple[Copy, Standing]:
     now = Measure(point.id, copy.size, copy.allocated, _dump_format(point, copy), copy.excludes)
     drops = _drops(standing, now)
     is_spool = len(drops) >= _SPOOL_DROPS and not now.dump_format
-    doubt = (None if standing.accepts_files else observed) or (None if is_spool else _shrinkage(standing, now))
+    is_trifle = is_accompanied and standing.good and standing.good.size < _TINY
+    doubt = (None if standing.accepts_files else observed) or (
+        None if is_spool or is_trifle else _shrinkage(standing, now)
+    )
     standing = dataclasses.replace(standing, drops=drops, accepts_files=standing.accepts_files and not now.dump_format)
     if doubt is None:
         standing = dataclasses.replace(standing, flaw=None, warned="")

@@ -75,8 +75,8 @@ def verify(swarm, point, result):
         pytest.param([60 * MB, 0, 40 * MB, 41 * MB], "good shrunk shrunk shrunk", id="reinitialised"),
         pytest.param([900 * MB, 40 * MB], "good shrunk", id="reinitialised between two backups"),
         pytest.param([MB, 0, 200, 0, 200, 0], "good" + " shrunk" * 5, id="only a lock file comes and goes"),
-        pytest.param([400, 0], "good shrunk", id="a key is deleted"),
-        pytest.param([6, 0, 3000, 200], "good good good good", id="tiny files"),
+        pytest.param([32, 0], "good shrunk", id="a key is deleted"),
+        pytest.param([6, 1, 3000, 200], "good good good good", id="tiny files"),
         pytest.param([20 * MB, 8 * MB], "good good", id="tidied"),
         pytest.param([0, 0], "good good", id="never used"),
     ],
@@ -121,6 +121,11 @@ def test_data_that_has_lived_on_without_a_warning_is_good(swarm):
     nights(swarm, 900 * MB, *range(MB, 11 * MB, MB))
     swarm.forget_reviews()
     assert flaws(swarm).endswith("good good")
+
+
+def test_a_vanished_pid_file_holds_back_no_data(swarm):
+    swarm.apps["db"], swarm.data["w1"]["wal"] = app("db", "db", mount("wal", "/wal")), Stored("log")
+    assert not warned(nights(swarm, 6, 0, 0)) and flaws(swarm, "wal") == "good good good"
 
 
 def test_a_new_exclude_is_no_loss(swarm):

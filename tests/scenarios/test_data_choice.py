@@ -71,6 +71,6 @@ def test_a_lost_swarm_gets_the_newest_good_copies_from_an_incomplete_point(site)
 
     tasks = markers.tasks(site.lab, 3)
     assert (tasks["db.1"].identity, m1.run(["sha256sum", PAGES]).stdout) == ("newer", pages) and "cache.1" in tasks
-    (offer,) = re.findall(r"add -e (swarm_data_points=\S+Z)", run.stdout)
+    (offer,) = set(re.findall(r"add -e (swarm_data_points=\S+Z)", run.stdout))
     site.run("restore_data", "restore_data=service/wiki", offer, "restore_data_confirmed=true")
     assert m1.run(["test", "-e", PAGES], check=False).returncode == 1

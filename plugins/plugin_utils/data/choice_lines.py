@@ -54,6 +54,7 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
             f"WARNING: the copy of {point.describe(copy)} in {_version(play, copy, copy.point or point.id)} is SUSPECT: "
             f"{copy.suspect}. Check the restored data{other}"
         )
+    lines += _full_copies(play, chosen, copies)
     for group in chosen.apart:
         names = [point.describe(by_lineage[each]) for each in group if each in by_lineage]
         if len(names) > 1:
@@ -65,17 +66,28 @@ def _offer(play: Play, chosen: ChosenPoint, taken: Copy, newer: PassedOver) -> s
     return (
         f"WARNING: {chosen.point.describe(taken)} comes from {_version(play, taken, taken.point)}. Its newer copy in "
         f"{_version(play, newer.copy, newer.point)} is passed over: {newer.reason}. "
-        f"To restore that copy instead, add {_option(play, newer)}"
+        f"To restore that copy instead, add {_option(play, newer.copy, newer.point)}"
     )
 
 
-def _option(play: Play, newer: PassedOver) -> str:
+def _full_copies(play: Play, chosen: ChosenPoint, copies: t.Iterable[Copy]) -> t.Iterator[str]:
+    """An emptied spool is good, and retention keeps its last full copy too."""
+    standings, stored = chosen.point.review.data if chosen.point.review else {}, {each.id for each in chosen.points}
+    for copy in (each for each in copies if each.is_drained and each.lineage in standings):
+        full = standings[copy.lineage].good
+        if full and full.point in stored:
+            yield (
+                f"{chosen.point.describe(copy)} was emptied, and has {size_text(copy.size)}. For its last full copy "
+                f"({size_text(full.size)}, {_age(play, full.point)}), add {_option(play, copy, full.point)}"
+            )
+
+
+def _option(play: Play, copy: Copy, identifier: str) -> str:
     """It repeats what the user has named so far, because the last -e replaces the others."""
-    copy = newer.copy
     name = f"volume/{copy.source}" if copy.kind == "volume" else copy.source
     if len(writers := {use.service for use in copy.uses if not use.read_only}) == 1:
         name = f"service/{writers.pop()}"
-    named = {**play.shared.swarm_data_points, name: newer.point}
+    named = {**play.shared.swarm_data_points, name: identifier}
     plain = "swarm_data_points=" + ",".join(f"{key}={value}" for key, value in named.items())
     is_plain = shlex.quote(plain) == plain and not set(",=").intersection("".join(named))
     return f"-e {plain if is_plain else shlex.quote(json.dumps({'swarm_data_points': named}))}"

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     Flaw,
     KnownData,
     Ledger,
+    Measure,
     Review,
     SavedImage,
     Standing,
@@ -166,6 +167,17 @@ def test_a_mistyped_choice_is_refused(shelf, named, cause):
     shelf.add("rows")
     with pytest.raises(Refused, match=cause):
         shelf.days(named=named)
+
+
+def test_an_emptied_spool_is_taken_and_its_full_copy_is_offered(shelf):
+    shelf.add("queue")
+    drained = dataclasses.replace(shelf.points[0].copies[0], size=0, is_drained=True, snapshot=f"queue@{day(2)}")
+    shelf.add(
+        "queue", copies=[drained], review=Review({drained.lineage: Standing(Measure(day(1), 1000, 4096, "", []))})
+    )
+    plan = plan_of(shelf.history().best())
+    assert shelf.days() == {"queue": 2} and "WARNING" not in plan
+    assert f"(1 kB, 4 days old), add -e swarm_data_points=service/post={day(1)}" in plan
 
 
 def test_an_id_takes_exactly_its_point_and_warns(shelf):

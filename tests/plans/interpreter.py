@@ -115,6 +115,7 @@ def environment() -> NativeEnvironment:
     status: Mapping[str, Callable[[Json], bool]] = {
         "failed": lambda result: bool(result.get("failed")),
         "unreachable": lambda result: bool(result.get("unreachable")),
+        "reachable": lambda result: not result.get("unreachable"),
         "skipped": lambda result: bool(result.get("skipped")),
         "changed": lambda result: bool(result.get("changed")),
     }

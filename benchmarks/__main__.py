@@ -18,7 +18,10 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / place) for place in ("tests/scenarios", "tests/lab", "build")]
+sys.path[:0] = [
+    str(Path(__file__).resolve().parents[1] / place)
+    for place in ("tests/scenarios", "tests/lab", "build", "tests/plans", "tests/playbooks", "tests")
+]
 
 from common import DATA_FIGURES, DATA_FILES, DATA_MEGABYTES, FIGURES, ROUNDS, Bench, Trials, save  # noqa: E402
 

@@ -56,6 +56,7 @@ FIGURES = (
     "raft_store",
     "repeated_backups",
     "repeated_restores",
+    "stack_planning",  # last, because it replaces restic in this process
 )
 MEGABYTE = 1_000_000
 #: Times that all subjects are measured, one right after the other.

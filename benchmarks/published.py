@@ -115,6 +115,9 @@ CLAIMS = (
     Claim("`restore_data`, 100,000 files", "data_growth", "the whole", "^restore_data, .* files"),
     Claim("`backup_data`, memory", "data_memory", "the whole", "^backup_data, .* files"),
     Claim("Data restore plan, 300 services", "data_planning", "300 services", "restore"),
+    Claim("Planning of `backup_data`, 300 mixed services", "stack_planning", "300 services", "backup_data"),
+    Claim("Planning of `health`, 300 mixed services", "stack_planning", "300 services", "health"),
+    Claim("Planning of `restore_data`, 300 mixed services", "stack_planning", "300 services", "restore_data"),
     Claim("Retention, 50,000 snapshots", "data_retention", "50,000 snapshots"),
     Claim("Listing, 1,000 recovery points", "data_listing", "1,000 points"),
     Claim(
@@ -169,6 +172,7 @@ METHODS = {
     "data_increment": "The database has grown by 1 %. Baseline: the first backup.",
     "data_growth": "Files of 1 kB. Baseline: a tenth of them.",
     "data_memory": "Peak of the module with 100,000 files, without restic. Baseline: a tenth of them.",
+    "stack_planning": "Controller CPU time on simulated hosts, with jobs and broken services. Baseline: 30 services.",
     "data_planning": "Controller CPU time. Baseline: 30 services.",
     "data_retention": "Storing a point that expires all others but one. Baseline: 5,000 snapshots.",
     "data_listing": "Five volumes in each point, with an empty cache and without the start of Ansible. Baseline: 100 points.",

@@ -104,6 +104,7 @@ class PointService:
     recipe: str = ""
     #: The variables that say where its data is. None in version 1, which did not record them.
     environment: dict[str, str] | None = None
+    is_job: bool = False  #: whether it runs to completion, and so may run on another node each time
 
 
 @dataclasses.dataclass(frozen=True)
@@ -276,6 +277,10 @@ class Point:
         return not any(use.slots for use in copy.uses) and any(
             (use.service, use.template) in self._served_mounts for use in copy.uses
         )
+
+    def is_of_earlier_run(self, copy: Copy) -> bool:
+        """Whether a copy is stale only because its jobs have since run elsewhere. It has the results of their runs."""
+        return self.is_stale(copy) and all(self.services[use.service].is_job for use in copy.uses)
 
     @functools.cached_property
     def _served_mounts(self) -> set[tuple[str, str]]:

@@ -101,8 +101,10 @@ def copy_line(point: Point, copy: Copy) -> str:
         line += "; network storage, read once for all nodes"
         if copy.method == "pause":
             line += ". Only the writers on that node were paused"
-    if point.is_stale(copy):
+    if point.is_of_earlier_run(copy):
+        line += "; from an earlier run"
+    elif point.is_stale(copy):
         line += "; STALE: it is not the current data of any task"
-    elif copy.suspect:
+    if copy.suspect:
         line += f"; SUSPECT: {copy.suspect}"
     return line

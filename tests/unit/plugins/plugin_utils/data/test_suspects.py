@@ -11,6 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import pruning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import read_judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.node_steps import copy_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import read_overview
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.suspects import RESTORING, suspect_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
@@ -126,6 +127,17 @@ def test_data_that_has_lived_on_without_a_warning_is_good(swarm):
 def test_a_vanished_pid_file_holds_back_no_data(swarm):
     swarm.apps["db"], swarm.data["w1"]["wal"] = app("db", "db", mount("wal", "/wal")), Stored("log")
     assert not warned(nights(swarm, 6, 0, 0)) and flaws(swarm, "wal") == "good good good"
+
+
+def test_the_volume_of_an_earlier_run_of_a_job_is_no_alarm(swarm):
+    for node in ("w1", "w2"):
+        swarm.run("db", node)
+        swarm.apps["db"] = app("db", "db", on=[node])
+        swarm.apps["db"].service["Spec"]["Labels"]["quorate.swarm.job"] = "true"
+        point = swarm.back_up().point
+    assert copy_line(point, point.copies[1]) == "volume db of w1: 1 kB, paused copy; from an earlier run"
+    (emptied,) = nights(swarm, 0)
+    assert "; SUSPECT: it is empty" in copy_line(emptied, emptied.copies[1])
 
 
 def test_a_new_exclude_is_no_loss(swarm):

@@ -55,6 +55,8 @@ PLANNER = Planner()
 _ELECTION_SECONDS = 15
 #: The severities that fail the run, by health_fail_on.
 _FATAL = {"error": ("error",), "warning": ("error", "warning"), "never": ()}
+#: Why a host outside the known swarms is no problem, by its state.
+_HARMLESS = {"worker": "it is a worker", "unreachable": "it cannot be reached, and is taken for a worker that is down"}
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -138,6 +140,7 @@ def judge(play: Play) -> HealthResult:
         for swarm in swarms
     ]
     others = [_stray_host(host, troubles, problem) for host, problem in strays(troubles.infos, swarms).items()]
+    others = _excusing_down_workers(play, others, results)
     metrics = []
     if play.shared.swarm_metrics_directory:
         metrics = [health_metrics(SwarmStats.of(result), play.now) for result in results]
@@ -161,6 +164,19 @@ def judge_data(play: Play) -> HealthResult:
     swarms = [assess_data(play, swarm, holders.get(swarm.cluster_id)) for swarm in result.swarms]
     metrics = [health_metrics(SwarmStats.of(swarm), play.now, swarm.data) for swarm in swarms if result.metrics]
     return dataclasses.replace(result, swarms=swarms, worst=_worst(swarms, result.others), metrics=metrics)
+
+
+def _excusing_down_workers(play: Play, others: list[StrayHost], swarms: t.Iterable[SwarmHealth]) -> list[StrayHost]:
+    """A worker that is off cannot say which node it is, and its inventory name may not. node_down has reported it."""
+    workers = set(play.members("swarm_workers_group")).difference(play.members("swarm_managers_group"))
+    silent = {other.host for other in others if other.state == "unreachable" and other.host in workers}
+    down = 0
+    for swarm in swarms:
+        matched = {member.node_id for member in swarm.members}
+        down += sum(node.state == "down" and node.id not in matched for node in swarm.nodes)
+    if len(silent) > down:
+        return others
+    return [dataclasses.replace(other, problem="") if other.host in silent else other for other in others]
 
 
 def _worst(swarms: t.Sequence[SwarmHealth], others: t.Iterable[StrayHost]) -> str | None:
@@ -243,7 +259,7 @@ def _report_lines(result: HealthResult, fatal: t.Container[str]) -> list[str]:
     lines += [f"ERROR {error}" for error in _inventory_errors(result)]
     for other in result.others:
         if not other.problem:
-            reason = "it is a worker" if other.state == "worker" else "it is in no swarm"
+            reason = _HARMLESS.get(other.state, "it is in no swarm")
             data_root = f" (data root {other.data_root})" if other.data_root and other.state == "inactive" else ""
             lines.append(f"host {other.host}: nothing to check, {reason}{data_root}")
     return lines

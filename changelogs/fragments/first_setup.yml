@@ -7,7 +7,9 @@ minor_changes:
   - health - the remedy for a missing image names a saved copy of it, and an image store that the engine has left.
   - report - list the repository and its copies, each with its newest recovery point.
   - schedule - warn if ``swarm_data_repository`` is set and no schedule will run ``backup_data``.
+  - schedule - warn if ``~`` gives the scheduled user another repository than yours.
 bugfixes:
+  - health - a worker that is off is a warning, also if its name in the inventory is not its host name.
   - >-
     The README and the quick start now back up bind mounts, and schedule ``backup_data``. If you followed them, add
     ``swarm_data_bind_mounts=true``, and check ``schedule_playbook``.

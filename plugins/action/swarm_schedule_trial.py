@@ -37,9 +37,10 @@ class ActionModule(ansible_internals.QuickPackingAction):
                 answer = self._execute_module(module_args=options, task_vars=task_vars)
             if answer.get("failed"):
                 return {**result, **answer}
-            remedy = Invocation.current().remedy_for(trial) if is_local else ""
+            own = Invocation.current()
+            remedy, caller = (own.remedy_for(trial), own.user) if is_local else ("", "")
             tried = decode(TrialResult, answer)
-            lines = trial.judge(tried, given, remedy)
+            lines = trial.judge(tried, given, remedy, caller)
             result["has_data_repository"] = found_data_repository(tried) or has_data_repository(settings)
         except SwarmError as error:
             if options_to_add := error.details.get("arguments"):  # in a result, its quotes would be escaped

@@ -60,6 +60,7 @@ class Findings:
         default_factory=list
     )  #: compared variables that the schedule sets with -e
     has_data_repository: bool = False
+    in_home: list[str] = dataclasses.field(default_factory=list)  #: variables with a repository below `~`
 
     def as_line(self) -> str:
         return _MARKER + json.dumps(encode(self))
@@ -105,6 +106,7 @@ def inspect(settings: Settings, compared: t.Sequence[str], login: Json, vault_se
             _require_usable(repository)
             if repository.is_directory:
                 findings.notes.append(f"{repository.variable} is {repository.location}")
+        findings.in_home = [name for name in (MAIN, COPIES) if findings.notes and _names_home(values.get(name))]
     except SwarmError as error:
         findings.problem = str(error)
     return findings
@@ -115,6 +117,13 @@ def has_data_repository(settings: Settings) -> bool:
         return bool(settings.get(MAIN))
     except AnsibleError:  # it is in a vault, which a playbook that does not use it need not open
         return True
+
+
+def _names_home(value: t.Any) -> bool:
+    """Whether a setting has a path whose meaning depends on the user."""
+    if isinstance(value, (dict, list)):
+        return any(map(_names_home, value.values() if isinstance(value, dict) else value))
+    return str(value).startswith("~/")
 
 
 def _names_read_by(role: str) -> list[str]:

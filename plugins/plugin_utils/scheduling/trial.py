@@ -67,13 +67,16 @@ class Trial:
         request = {**self._hosts, "workers": bool(self._hosts["workers"]), "compared": list(compared)}
         return ["-e", json.dumps({"__preflight": request}), PREFLIGHT]
 
-    def judge(self, result: TrialResult, given: t.Mapping[str, str], exact_remedy: str = "") -> list[str]:
+    def judge(
+        self, result: TrialResult, given: t.Mapping[str, str], exact_remedy: str = "", caller: str = ""
+    ) -> list[str]:
         """Return the lines of the report. Raises Refused.
 
         Args:
             result: What the commands have printed.
             given: The fingerprints of the settings that the scheduling run was given with -e.
             exact_remedy: The arguments that make the schedule run Ansible as the scheduling run does, if it differs.
+            caller: The user of the scheduling run, if that is on the same host.
         """
         run = result.preflight or result.loading
         if result.preflight and re.search(rf"{PREFLIGHT}\s+could\s+not\s+be\s+found", run.output):
@@ -98,7 +101,16 @@ class Trial:
             f"{self.user} can load {self.playbook} and its settings, and log in to {reached}",
             *(f"WARNING: {self.user} {line}" for line in lost),
             *sorted({f"for {self.user}, {note}" for each in hosts for note in each.notes}),
+            *self._other_home(hosts, caller),
         ]
+
+    def _other_home(self, hosts: list[Findings], caller: str) -> t.Iterator[str]:
+        names = sorted({name for each in hosts for name in each.in_home})
+        if names and caller not in ("", self.user):
+            yield (
+                f"WARNING: the ~ in {' and '.join(names)} is another directory for {self.user} than for you, so your own "
+                f"runs and restores will not see the schedule's recovery points. Use an absolute path, or set schedule_user to {caller}"
+            )
 
     def _require_settings(self, hosts: list[Findings], given: t.Mapping[str, str]) -> None:
         compared = [each for each in hosts if each.fingerprints]

@@ -95,3 +95,9 @@ def test_a_given_setting_may_use_variables_that_the_control_host_lacks():
 @pytest.mark.parametrize("repository", ["~/data", "{{ vaulted }}"])
 def test_a_data_repository_that_the_playbook_does_not_use_is_noticed(repository):
     assert findings("backup", swarm_data_repository=repository) == Findings("m1", has_data_repository=True)
+
+
+def test_a_repository_that_depends_on_the_user_is_noticed(tmp_path):
+    assert findings("backup_data", swarm_data_repository="~/data").in_home == ["swarm_data_repository"]
+    found = findings("backup_data", swarm_data_repository=f"{tmp_path}/data", swarm_data_copies=["~/copy"])
+    assert found.in_home == ["swarm_data_copies"]

@@ -97,3 +97,9 @@ def test_the_remedy_keeps_the_options_of_the_schedule(monkeypatch):
         {"schedule_arguments": ["-f", "9", "--vault-password-file", "/pass"]},
     ]
     assert Invocation("root", "/usr/bin/ansible-playbook", {}, []).remedy_for(TRIAL) == ""
+
+
+@pytest.mark.parametrize(("caller", "warns"), [("ops", True), ("root", False), ("", False)])
+def test_a_repository_in_the_home_of_another_user_is_a_warning(caller, warns):
+    lines = TRIAL.judge(result(Findings("m1", in_home=["swarm_data_repository"])), {}, caller=caller)
+    assert any(line.startswith("WARNING: the ~ in swarm_data_repository") for line in lines) is warns

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Iterator
 
@@ -288,3 +289,23 @@ def test_a_worker_whose_certificate_has_expired(lab_factory: LabFactory, playboo
         assert "rejoin_manager" not in scene.lines
         scene.run_advised_playbook(remedy)
         assert scene["m1"].docker("node", "inspect", "--format", "{{.Status.State}}", "w1") == "ready"
+
+
+@pytest.mark.parametrize(
+    ("engine", "store", "value"), [("28.5", "classic", "false"), ("28.5+containerd", "containerd", "true")]
+)
+def test_an_image_that_is_hidden_in_the_other_store(
+    lab_factory: LabFactory, playbook: RunPlaybook, engine: str, store: str, value: str
+) -> None:
+    with lab_factory(managers=1, workers=0, engine=engine) as lab:
+        host = lab.host("m1")
+        configuration = json.loads(host.run("cat /etc/docker/daemon.json").stdout)
+        configuration["features"] = {"containerd-snapshotter": store == "classic"}
+        image = host.docker("image", "inspect", "--format={{.Id}}", "busybox")  # an ID is never pulled
+        host.run("cat >/etc/docker/daemon.json && systemctl restart docker", input=json.dumps(configuration))
+        wait_until(lambda: "Ready" in host.docker("node", "ls", check=False), timeout=120, what="the node")
+        host.docker("service", "create", "--detach", "--no-resolve-image", "--name=web", image, "sleep", "1d")
+        wait_until(lambda: "No such image" in host.docker("service", "ps", "web"), timeout=120, what="a rejected task")
+        remedy = Scene(lab, playbook).findings()["service_below_replicas", "web"]["remedy"]
+        assert f"m1 also has images in the {store} image store" in remedy
+        assert f"containerd-snapshotter to {value}" in remedy

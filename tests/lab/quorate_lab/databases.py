@@ -125,7 +125,7 @@ MYSQL = Database(
     name="mysql",
     packages=(),
     conda_packages=("mysql-server=8.4", "mysql-client=8.4"),
-    keep=_below("opt/mysql", "bin/mysqld bin/mysql share/mysql/english/* share/mysql/charsets/*"),
+    keep=_below("opt/mysql", "bin/mysqld bin/mysql lib/plugin/component_reference_cache.so share/mysql/english/*"),
     scripts=database_scripts.MYSQL,
     user="mysql",
     uid=999,

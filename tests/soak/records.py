@@ -158,7 +158,8 @@ def listening(address: str) -> Iterator[Ledger]:
                 for line in self.rfile:
                     if line.startswith(b"run "):
                         ledger.job_runs.append(JobRun(*line.decode().split()[1:]))
-                        ledger.jobs_may_end.wait()
+                        while not ledger.jobs_may_end.wait(10):
+                            self.wfile.write(b"\n")  # NAT forgets a half-closed connection after a silent minute
                         return
                     for record in records_in(line):
                         ledger.acknowledge(record)

@@ -124,3 +124,32 @@ def test_a_restore_from_before_a_move_keeps_the_moved_data(lab_factory, playbook
         container = target.docker("ps", "--quiet", "--filter=name=db.1")
         assert target.docker("exec", container, "cat", "/data/rows").split() == ["monday", "tuesday"]
         assert leftovers(manager) == []
+
+
+def test_a_stack_comes_back_without_its_finished_job(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 0) as lab:
+        site, manager = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"]
+        for name, script, option in (
+            ("db", "sleep 1d", "--restart-condition=on-failure"),
+            ("seed", "echo seed >>/data/runs", "--restart-condition=none"),
+            ("export", "true", "--restart-delay=24h"),
+            ("broken", "exit 1", "--restart-delay=29s"),
+        ):
+            create(manager, name, script, option, "--label=com.docker.stack.namespace=shop", where="node.hostname==m1")
+
+        def states():
+            listed = manager.docker("stack", "ps", "--format={{.CurrentState}}", "shop")
+            return [line.split()[0] for line in listed.splitlines()]
+
+        wait_until(
+            lambda: (
+                sorted(each for each in states() if each != "Failed")
+                == ["Complete", "Complete", "Ready", "Ready", "Running"]
+            )
+        )
+        manager.docker("stack", "rm", "shop")
+
+        site.run("bring_back", "bring_back=stack/shop", "bring_back_confirmed=true")
+
+        assert sorted(manager.docker("service", "ls", "--format={{.Name}}").split()) == ["broken", "db", "export"]
+        assert lines(manager, "runs") == ["seed"]

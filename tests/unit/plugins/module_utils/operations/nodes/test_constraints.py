@@ -33,6 +33,7 @@ def carry(api, service, *tasks, check=False):
             path: [200, service],
             f"POST {path}/update": update,
             "/tasks": [200, list(tasks)],
+            "/nodes": [200, [api_node("old"), api_node("new")]],
         }
     )
     return carry_over(Engine(), Node.from_api(api_node("new")), ["id-old"], check=check, timeout=1)

@@ -167,6 +167,7 @@ def test_a_failed_backup_and_a_failed_verification_are_reported(site):
         r'^quorate_swarm_recovery_point_volume\S+source="db-data",method="pause"', site.metrics(), re.MULTILINE
     )
     assert site.findings().keys() == {"data_verification_failed", "recovery_point_incomplete", "data_not_selected"}
-    assert site.row("db-data") == ["TIME (paused copy)", "✕ TIME (FAILED; point TIME)"]
+    # The last backup is the copy that a restore would take.
+    assert site.row("db-data") == ["TIME (dump)", "✕ TIME (FAILED; point TIME)"]
     # Its service is gone, but an older point has the volume, and the record is cumulative.
     assert site.row("notes-a") == ["TIME (paused copy)", "TIME (checked; point TIME)"]

@@ -63,6 +63,9 @@ class CopyChoice:
             found = named_copies(selector, point, attempted)
             if any(copy.is_network and copy.source == selector.text for copy in found):  # those inside it come later
                 found = [copy for copy in found if copy.source == selector.text]
+            # Each run of a job may leave a volume on another node. None of them stands for the others.
+            wanted.update(copy.snapshot for copy in found if point.is_of_earlier_run(copy))
+            found = [copy for copy in found if not point.is_of_earlier_run(copy)]
             left_out = [copy for copy in found if copy.node_id in omitted_nodes]
             remaining = self._without_stale([copy for copy in found if copy.node_id not in omitted_nodes])
             wanted.update(copy.snapshot for copy in (*left_out, *remaining))

@@ -83,3 +83,12 @@ def test_two_current_copies_need_a_choice(uses):
 def test_a_copy_that_does_not_exist_is_refused(preferred):
     with pytest.raises(Refused, match="has no copy of"):
         CopyChoice(BOTH, preferred)
+
+
+def test_the_volumes_of_earlier_runs_of_a_job_are_restored_too():
+    copies = [copy_of("dumps", "w1", use("cron", "dumps")), copy_of("dumps", "w2", use("cron", "dumps", 1))]
+    made = point_of(*copies)
+    made.services["cron"] = dataclasses.replace(made.services["cron"], is_job=True)
+    choice, named = CopyChoice(made, {}), Selector.parse(["service/cron"], "restore_data")
+    assert (choice.selected(named, (), "restore"), choice.lines) == (copies, [])
+    assert choice.single(named[0], "restore") == copies[1]

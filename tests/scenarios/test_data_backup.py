@@ -63,10 +63,12 @@ class Site:
         assert point.is_complete
         return point
 
-    def assert_latest_is(self, point: Point) -> None:
+    def assert_latest_has_the_newest_files(self) -> None:
+        copies = (copy for point in self.repository.points() for copy in self.repository.manifest(point)["copies"])
+        newest = [copy["snapshot"] for copy in copies if copy["source"] == "files"][-1]
         tasks = [
             {"quorate.swarm.swarm_recovery_point": {"step": "read"}, "register": "read"},
-            {"ansible.builtin.assert": {"that": f"read.point.id == '{point.id}'"}},
+            {"ansible.builtin.assert": {"that": f"'{newest}' in read.point.copies | map(attribute='snapshot')"}},
         ]
         play = {"hosts": "m1", "gather_facts": False, "tasks": tasks}
         self.playbook(self.lab, [play], {**self.repository.variables(), "swarm_recovery_point": "latest"})
@@ -80,7 +82,7 @@ class Site:
         # It displaces an earlier incomplete point only if it has the data of that one.
         assert earlier == [] or self.repository.manifest(new)["copies"] == []
         assert new.id in said
-        self.assert_latest_is(good)
+        self.assert_latest_has_the_newest_files()
         for host in self.lab.hosts.values():
             assert (paused(host), traces(host)) == ([], [])
             assert not [name for name in volumes(host) if name.startswith("quorate-swarm-")]

@@ -50,7 +50,7 @@ def has_started(task: Task) -> bool:
 
 def activity_of(spec: Json, tasks: t.Iterable[Task]) -> Activity:
     """`tasks` are those of this service, with the ended ones."""
-    mode, positions = spec.get("Mode") or {}, _positions(tasks)
+    mode, positions = spec.get("Mode") or {}, _positions(spec, tasks)
     is_replicated = "Replicated" in mode
     if is_replicated and not replicas_of(spec):
         return Activity.RESTING if is_scheduled(spec) else Activity.STOPPED
@@ -72,16 +72,16 @@ def runs_to_completion(spec: Json, tasks: t.Iterable[Task]) -> bool:
     if activity_of(spec, own).is_idle:
         return True
     # One exit with status 0 may have been the shutdown of a server.
-    return any(_outcomes(history)[:2] == ["complete", "complete"] for history in _positions(own))
+    return any(_outcomes(history)[:2] == ["complete", "complete"] for history in _positions(spec, own))
 
 
 def idle_count(spec: Json, tasks: t.Iterable[Task]) -> int:
     """How many slots of a service, or nodes of a global one, rightly have no running task."""
-    return sum(_of_position(spec, history).is_idle for history in _positions(tasks))
+    return sum(_of_position(spec, history).is_idle for history in _positions(spec, tasks))
 
 
-def _positions(tasks: t.Iterable[Task]) -> list[list[Task]]:
-    return by_position(task for task in tasks if task.desired != "remove")
+def _positions(spec: Json, tasks: t.Iterable[Task]) -> list[list[Task]]:
+    return by_position((task for task in tasks if task.desired != "remove"), spec)
 
 
 def _outcomes(history: t.Iterable[Task]) -> list[str]:

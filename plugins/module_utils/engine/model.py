@@ -205,6 +205,10 @@ class Task:
         """What a task shares with its replacements: its service, and its slot or, in a global service, its node."""
         return self.service_id, self.slot if self.slot or self.is_job else self.node_id  # a job has a slot 0
 
+    def position_in(self, spec: Json) -> tuple[str, int | str]:
+        """Its position, also in a global job. Only the spec tells such a task from the first one of a replicated job."""
+        return (self.service_id, self.node_id) if "GlobalJob" in (spec.get("Mode") or ()) else self.position
+
     @classmethod
     def from_api(cls, task: Json) -> Task:
         status: Json = task.get("Status") or {}

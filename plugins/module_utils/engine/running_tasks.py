@@ -33,11 +33,11 @@ def by_service(tasks: t.Iterable[Task]) -> dict[str, list[Task]]:
     return found
 
 
-def by_position(tasks: t.Iterable[Task]) -> list[list[Task]]:
+def by_position(tasks: t.Iterable[Task], spec: Json | None = None) -> list[list[Task]]:
     """Group tasks by slot or, in a global service, by node. The current task comes first, then the newest."""
     positions = collections.defaultdict(list)
     for task in tasks:
-        positions[task.position].append(task)
+        positions[task.position_in(spec or {})].append(task)
     return [
         sorted(group, key=lambda task: (task.desired not in REPLACED, task.created), reverse=True)
         for group in positions.values()

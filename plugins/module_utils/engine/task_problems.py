@@ -50,7 +50,7 @@ def task_problems(service: Json, tasks: t.Iterable[Task]) -> list[TaskProblem]:
     template = service["Spec"].get("TaskTemplate") or {}
     values = [variable.partition("=")[2] for variable in (template.get("ContainerSpec") or {}).get("Env") or ()]
     alike = collections.defaultdict(list)
-    for task in filter(None, map(_telling_task, by_position(tasks))):
+    for task in filter(None, map(_telling_task, by_position(tasks, service["Spec"]))):
         alike[task.state, redacted(task.error, values)].append(task)
     problems = [
         TaskProblem(

@@ -110,7 +110,7 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
     positions = collections.defaultdict(list)
     for task in tasks:
         if task.desired != "remove":
-            positions[task.position].append(task)
+            positions[task.position_in(service["Spec"])].append(task)
     history = [task for own in positions.values() for task in own]
     return ServiceDataInfo(
         id=service["ID"],

@@ -91,7 +91,7 @@ class LiveRestore:
         succession: Succession,
         *,
         named: t.Iterable[Selector] = (),
-        rerun: t.Container[str] = (),
+        rerun: t.Collection[str] = (),
     ) -> None:
         self._named, self._rerun = {each.text for each in named}, rerun
         self._swarm, self._point, self._succession = swarm, point, succession
@@ -109,8 +109,10 @@ class LiveRestore:
         for copy in sorted(local, key=lambda copy: not self._is_used_on(copy, self._successor(copy))):
             self._add_target(copy, self._node_for(copy))
         self.lines = self.network.lines
+        self._running_jobs: list[Service] = []
         steps = (self._step(service) for service in swarm.services.values())
         self.services = [step for step in steps if step]
+        self._require_no_running_job()
 
     # -- where the data goes -------------------------------------------------------------------------------------
 
@@ -220,13 +222,19 @@ class LiveRestore:
         else:
             step, is_affected = None, any(self._must_stop(service, *home) for home in self._homes[service.name])
         if is_affected and treatment.is_obstacle:
-            interrupt = "" if is_job(service.spec) else f", or restart it with -e swarm_rerun_jobs={service.name}"
-            raise Refused(
-                ATTEMPTED, f"job {service.name} is running on that data", f"Run again when it has ended{interrupt}"
-            )
+            self._running_jobs.append(service)
         if is_affected and treatment.line:
             self.lines.append(treatment.line)
         return dataclasses.replace(step, activity=treatment.activity) if step else None
+
+    def _require_no_running_job(self) -> None:
+        names = sorted(service.name for service in self._running_jobs)
+        if not names:
+            return
+        remedy = "Wait for the end, and run again"
+        if not any(is_job(service.spec) for service in self._running_jobs):
+            remedy += f", or accept a restart with -e swarm_rerun_jobs={','.join(sorted({*names, *self._rerun}))}"
+        raise Refused(ATTEMPTED, "; ".join(f"job {name} is running on that data" for name in names), remedy)
 
     def _can_start(self, service: Service, treatment: Treatment) -> bool:
         """False for a broken bystander that no node qualifies for. It cannot touch the data."""

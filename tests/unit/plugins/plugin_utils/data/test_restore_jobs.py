@@ -54,8 +54,8 @@ def test_a_periodic_job_is_stopped_and_not_waited_for():
 
 def test_a_scheduled_job_is_left_alone_unless_it_is_running():
     assert restore(ONCE, [DONE], CRON)[0] is None
-    with pytest.raises(Refused, match="job other is running"):
-        restore(ONCE, [RUNNING], CRON)
+    with pytest.raises(Refused, match="job other is running.*swarm_rerun_jobs=other,seed"):
+        restore(ONCE, [RUNNING], CRON, rerun=["seed"])
 
 
 @pytest.mark.parametrize(("named", "is_awaited"), [("service/db", False), ("volume/db", False), ("other", True)])

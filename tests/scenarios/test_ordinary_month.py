@@ -158,7 +158,7 @@ def test_the_worker_without_data_is_off(site):
 
 def test_a_service_crashes_again_and_again(site):
     site.stacks.broken.add("importer")
-    site.stacks.docker(f"{CREATE} --name importer busybox:latest false")
+    site.stacks.docker(f"{CREATE} --name importer --restart-delay 20s busybox:latest false")
     try:
         site.day(warnings=["importer"], findings=[r"service_below_replicas \(importer\)"], health_status=2)
     finally:

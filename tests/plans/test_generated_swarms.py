@@ -211,16 +211,16 @@ def test_an_unreachable_node_costs_only_its_own_newest_copies(swarm):
 
 @seeds(10, 350)
 def test_a_move_takes_every_mount_along_or_refuses(swarm):
-    service = add_stack(swarm, lambda each: each.runs and each.data and each.replicas == 1)
+    service = add_stack(
+        swarm, lambda each: each.runs and each.data and each.replicas == 1 and not each.rules and each.pin != "label"
+    )
     source = service.homes[0]
     target = swarm.rng.choice([host for host in swarm.disks if host != source])
     options = {"move_data_target": target, "move_data_bind_mounts": swarm.rng.random() < 0.8}
     run = swarm.run("move_data", check=True, move_data=service.name, **options)
     if run.failures:
         stack = [each for each in swarm.services if each.stack == service.stack]
-        assert any(may_hinder_a_move(each, target, options["move_data_bind_mounts"]) for each in stack), run.failures[
-            "m1"
-        ]
+        assert any(may_hinder_a_move(each, options["move_data_bind_mounts"]) for each in stack), run.failures["m1"]
         return
     (step,) = run.known["m1"]["__swarm_moves"]["moves"]
     move = Move.parse(step["move"])
@@ -236,10 +236,9 @@ def test_a_move_takes_every_mount_along_or_refuses(swarm):
     assert {each.name for each in move.services if each.is_awaited} == taken & names(swarm, Intent.RUNNING)
 
 
-def may_hinder_a_move(service, target, moves_paths):
+def may_hinder_a_move(service, moves_paths):
     kinds = {mount.kind for mount in service.mounts}
-    is_confined = service.pin == "label" or not replace(service, pin="").eligible([target])
-    return is_confined or Kind.PROVIDED in kinds or (Kind.BIND in kinds and not moves_paths)
+    return Kind.PROVIDED in kinds or (Kind.BIND in kinds and not moves_paths)
 
 
 @seeds(20, 500)

@@ -14,7 +14,7 @@ import pytest
 from generated.inspection import Engine, gather
 from generated.store import stored_workloads
 from generated.swarm import Swarm
-from soak.services import DISPOSABLE, Intent, Kind
+from soak.services import DISPOSABLE, GLOBAL_JOB, Intent, Kind
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.park import ParkingPlan
@@ -161,6 +161,13 @@ def test_latest_has_the_last_backup_whatever_else_is_broken(swarm):
         swarm.deploy(swarm.generator.stack(len(swarm.services)))
         assert_passes(swarm.run("backup_data"))
     assert_latest_restores(swarm, contents(swarm))
+
+
+@seeds(1, 10)
+def test_a_global_job_gets_its_data_back_on_every_node(empty):
+    add_stack(empty, lambda each: each.mode == GLOBAL_JOB and each.writes and not each.rules)
+    assert_passes(empty.run("backup_data"))
+    assert_latest_restores(empty, contents(empty))
 
 
 @seeds(2, 100)

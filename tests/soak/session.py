@@ -188,6 +188,8 @@ class Session:
 
     def interrupt(self, request: Request) -> Run:
         """Kill a run at the moment that the twist gives, and do not repeat it."""
+        if self.twist.rehearsal:
+            self._rehearse(request)
         return self._disturbed(KILLED, request, request, self._before())
 
     def latest(self) -> dict[str, Record]:

@@ -48,7 +48,7 @@ def test_a_stack_comes_back_whole_and_a_replaced_secret_is_named(lab, playbook):
     wait_until(lambda: "Complete" in host.docker("service", "ps", "init"), timeout=60, what="the end of init")
     host.run("docker stack rm shop && docker secret rm password && echo second | docker secret create password -")
 
-    done = playbook(lab, "bring_back", {"bring_back": "stack/shop", "bring_back_confirmed": True})
+    done = playbook(lab, "bring_back", {"bring_back": "stack/shop,service/init", "bring_back_confirmed": True})
     assert "service app will use the existing secret password, which has ANOTHER VALUE" in done.told(PLAN)
     assert "service app: created with the existing secret password, which has ANOTHER VALUE" in done.told(REPORT)
     assert ask(host, "GET", "/configs/unused")["Spec"]["Data"] == "eAo="

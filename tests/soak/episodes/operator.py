@@ -10,6 +10,7 @@ from collections.abc import Collection, Sequence
 
 from helpers.backup import is_healthy
 from soak import promises
+from soak.problems import LEFT
 from soak.promises import Run, Violation
 from soak.records import Record
 from soak.services import FRONT
@@ -57,14 +58,19 @@ def _give_up_unsaved(session: Session) -> list[Record]:
 def consult_health(session: Session) -> Run:
     """Run `health`, and paste its docker commands. A deployment then ends the pins that these have added."""
     world = session.world
-    run = session.play(Request("health", {"health_fault_tolerance": 0}, must_succeed=False))
+    request = Request("health", {"health_fault_tolerance": 0}, must_succeed=False)
+    run = session.play(request)
     sound = [name for name, service in world.services.items() if not service.is_broken]
     commands = promises.remedies(run, [*sound, *world.lab.hosts])
     for command in commands:
         session.paste(command)
     if commands:
+        known = {problem.subject for problem in world.problems() if problem.kind == LEFT}
         world.deploy()
         world.settle()
+        if any(problem.kind == LEFT and problem.subject not in known for problem in world.problems()):
+            session.note("the deployment has moved a task away from its data")
+            return session.play(request)
     return run
 
 

@@ -29,17 +29,19 @@ def finished_jobs(workloads: Workloads) -> set[str]:
 
 
 def global_reruns(workloads: Workloads, node_ids: t.Container[str]) -> list[str]:
-    """A warning for each finished global job that runs again if the hosts of these nodes join with new node IDs."""
+    """A warning for each idle global job that runs again if the hosts of these nodes join with new node IDs."""
     finished, lines = finished_jobs(workloads), []
     places = [place for place in workloads.places if place.node.id in node_ids]
     for service in workloads.services:
         spec = service["Spec"]
-        if service["ID"] not in finished or not any(mode.startswith("Global") for mode in spec["Mode"]):
+        activity = workloads.activity(service)
+        is_idle = service["ID"] in finished or activity is Activity.RESTING
+        if not is_idle or not any(mode.startswith("Global") for mode in spec["Mode"]):
             continue
         names = sorted(place.node.hostname for place in places if qualifies(place, spec["TaskTemplate"]))
         if names:
             lines.append(
-                f"WARNING: Swarm will run the finished job {spec['Name']} again if {' or '.join(names)} joins as a "
+                f"WARNING: Swarm will run the {activity.value} job {spec['Name']} again if {' or '.join(names)} joins as a "
                 "new node, because it is global. To prevent that, remove the service before the host joins"
             )
     return sorted(lines)

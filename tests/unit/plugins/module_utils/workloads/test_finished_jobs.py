@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+import dataclasses
+
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import finished_jobs, global_reruns
@@ -34,6 +36,8 @@ def test_a_global_job_is_named_for_the_nodes_that_would_run_it():
     swarm = workloads([service], [api_task("tune", "w1", slot=0, state="complete", desired="shutdown")])
     assert global_reruns(swarm, ["id-m1"]) == []
     assert "finished job tune again if w1 joins" in global_reruns(swarm, ["id-m1", "id-w1"])[0]
+    service["Spec"]["Labels"]["swarm.cronjob.enable"] = "true"
+    assert "resting job tune again" in global_reruns(dataclasses.replace(swarm), ["id-w1"])[0]
 
 
 @pytest.mark.parametrize(("outcome", "seconds", "holds"), [("complete", 86400, []), ("failed", 5, [True])])

@@ -89,6 +89,8 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
             for data in group.data:
                 if patterns := point.selection.excludes[node_id, data]:
                     yield f"{hosts[node_id]}: will exclude {', '.join(patterns)} from {data}"
+    for host, paths in point.selection.searches.items():
+        yield f"{host}: will look for {', '.join(paths)}, and back up what it finds"
     for image in point.images.images.values():
         yield f"{hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
         if image.limitation:

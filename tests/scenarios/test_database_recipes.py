@@ -223,7 +223,7 @@ def test_the_postgresql_check_passes_despite_timeouts_and_an_index_that_it_canno
     container.sql("""
         CREATE FUNCTION inner_key(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 + 1';
         CREATE FUNCTION outer_key(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN inner_key($1); END';
-        CREATE INDEX ON accounts (outer_key(id));
+        CREATE TABLE keyed (id int); CREATE INDEX ON keyed (outer_key(id)); INSERT INTO keyed VALUES (1);
         ALTER DATABASE postgres SET statement_timeout = 1;
         ALTER DATABASE postgres SET transaction_timeout = 1;
         ALTER DATABASE postgres SET default_transaction_read_only = on;

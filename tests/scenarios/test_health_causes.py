@@ -292,14 +292,14 @@ def test_a_worker_whose_certificate_has_expired(lab_factory: LabFactory, playboo
 
 
 @pytest.mark.parametrize(
-    ("engine", "store", "value"), [("28.5", "classic", "false"), ("28.5+containerd", "containerd", "true")]
+    ("kind", "store", "value"), [("28.5", "classic", "false"), ("28.5+containerd", "containerd", "true")]
 )
 def test_an_image_that_is_hidden_in_the_other_store(
-    lab_factory: LabFactory, playbook: RunPlaybook, engine: str, store: str, value: str
+    lab_factory: LabFactory, playbook: RunPlaybook, kind: str, store: str, value: str
 ) -> None:
-    with lab_factory(managers=1, workers=0, engine=engine) as lab:
+    with lab_factory(managers=1, workers=0, engine=kind) as lab:
         host = lab.host("m1")
-        configuration = json.loads(host.run("cat /etc/docker/daemon.json").stdout)
+        configuration = json.loads(host.run("cat /etc/docker/daemon.json || echo {}").stdout)
         configuration["features"] = {"containerd-snapshotter": store == "classic"}
         image = host.docker("image", "inspect", "--format={{.Id}}", "busybox")  # an ID is never pulled
         host.run("cat >/etc/docker/daemon.json && systemctl restart docker", input=json.dumps(configuration))

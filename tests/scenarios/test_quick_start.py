@@ -40,8 +40,12 @@ def test_the_quick_start_ends_with_a_restorable_backup(lab_factory: LabFactory, 
     assert set(re.findall(r"\w+\.example\.com", PAGE.read_text())) == set(HOSTS)
 
     # The trial of the schedule is left out, and nothing is installed: this machine is the controller.
+    # It need not have cron, which check mode only asks for the installed jobs.
+    (tmp_path / "crontab").symlink_to("/bin/true")
+    env = environment(lab, home, HOSTS)
+    env["PATH"] += f":{tmp_path}"
     commands = blocks("console").replace(".schedule ", ".schedule --check -e schedule_trial=false ")
-    output = run_as_new_user(commands, checkout, environment(lab, home, HOSTS))
+    output = run_as_new_user(commands, checkout, env)
     assert "volume notes of w1" in output.partition("quorate.swarm.verify_backup")[2]
     assert "will run quorate.swarm.backup_data" in output
     assert (home / "swarm-data/password").is_file()

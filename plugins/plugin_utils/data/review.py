@@ -28,6 +28,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_re
 _DRASTIC = ((1, 0.0), (10_000, 0.01), (1_000_000, 0.2))
 #: Below these bytes a volume may hold only a PID or a lock, whose loss must not hold back the data that is paused with it.
 _TINY = 100
+#: The same holds for a volume that is only mounted at or below directories with these names.
+_SCRATCH = frozenset({"log", "logs", "cache", ".cache", "tmp", "temp"})
 #: The share of its former size at which data is good again after a flaw. A newly initialised application has less.
 _RECOVERED = {Flaw.SHRUNK: 0.9, Flaw.STAND_IN: 0.5}
 #: Data is a spool while it has been emptied this often, with at most these days between two times.
@@ -52,8 +54,7 @@ def reviewed(point: Point, before: Review, observed: t.Mapping[str, Doubt], acce
         accepted: The lineages whose last good copy is given up.
     """
     standings, copies = dict(before.data), []
-    with_data = (group for group in copied_together(point) if any(copy.size >= _TINY for copy in group))
-    accompanied = {copy.lineage for group in with_data for copy in group}
+    accompanied = set(_accompanied(point))
     for copy in point.copies:
         standing, doubt = standings.get(copy.lineage, Standing()), observed.get(copy.lineage)
         if doubt and doubt in (IN_TRANSIT, SUBSTITUTE):  # its size says nothing about the data
@@ -73,13 +74,25 @@ def reviewed(point: Point, before: Review, observed: t.Mapping[str, Doubt], acce
     return dataclasses.replace(point, copies=copies, review=Review(standings))
 
 
+def _accompanied(point: Point) -> t.Iterator[str]:
+    """The lineages of the files that were paused together with data that matters."""
+    for group in copied_together(point):
+        if any(copy.method == "pause" and copy.size >= _TINY and not _is_scratch(copy) for copy in group):
+            yield from (copy.lineage for copy in group)
+
+
+def _is_scratch(copy: Copy) -> bool:
+    targets = [use.target.lower().split("/") for use in copy.uses if not use.read_only]
+    return bool(targets) and all(_SCRATCH.intersection(names) for names in targets)
+
+
 def _compared(
     point: Point, copy: Copy, standing: Standing, observed: Doubt | None, *, is_accompanied: bool
 ) -> tuple[Copy, Standing]:
     now = Measure(point.id, copy.size, copy.allocated, _dump_format(point, copy), copy.excludes)
     drops = _drops(standing, now)
     is_spool = len(drops) >= _SPOOL_DROPS and not now.dump_format
-    is_trifle = is_accompanied and standing.good and standing.good.size < _TINY
+    is_trifle = is_accompanied and standing.good and (standing.good.size < _TINY or _is_scratch(copy))
     doubt = (None if standing.accepts_files else observed) or (
         None if is_spool or is_trifle else _shrinkage(standing, now)
     )

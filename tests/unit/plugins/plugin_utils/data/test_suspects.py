@@ -140,6 +140,16 @@ def test_the_volume_of_an_earlier_run_of_a_job_is_no_alarm(swarm):
     assert "; SUSPECT: it is empty" in copy_line(emptied, emptied.copies[1])
 
 
+@pytest.mark.parametrize(
+    ("target", "other", "expected"),
+    [("/var/log/app", "/data", "good good"), ("/blog", "/data", "good companion"), ("/logs", "/tmp", "good companion")],
+)
+def test_log_rotation_holds_back_no_data(swarm, target, other, expected):
+    swarm.apps["db"], swarm.data["w1"]["rows"] = app("db", mount("db", target), mount("rows", other)), Stored("rows")
+    nights(swarm, 24_000, 0, keep=LAST_1)
+    assert flaws(swarm, "rows") == expected
+
+
 def test_a_new_exclude_is_no_loss(swarm):
     nights(swarm, 900 * MB)
     nights(swarm, MB, MB, 0, swarm_data_exclude=["cache"])

@@ -13,3 +13,4 @@ bugfixes:
   - backup_data - an unreachable node is only a warning if it had no data when a backup last saw it.
   - backup_data - ignore ``lost+found`` among the volumes, and back up a set-aside volume that a container mounts.
   - health - report a global service whose tasks have all failed and are not restarted.
+  - backup_data - record the data of a global job as used on every node. A restore brought back that of only one.

@@ -62,8 +62,13 @@ def is_crash_looping(current: Task, group: t.Sequence[Task]) -> bool:
         return False
     if any(task.state not in ("failed", "complete") for task in predecessors):
         return False
-    longest = max(seconds_since(task.created) - seconds_since(task.since) for task in predecessors)
+    longest = max(map(lifetime, predecessors))
     return longest <= _SHORT_LIFE and seconds_since(current.created) < longest + PROBATION
+
+
+def lifetime(task: Task) -> int:
+    """Seconds from the creation of an ended task to the last report of its end."""
+    return seconds_since(task.created) - seconds_since(task.since)
 
 
 def is_on_probation(task: Task) -> bool:

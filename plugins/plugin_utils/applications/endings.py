@@ -8,9 +8,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task, seconds_since
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import Purpose, purpose_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_position
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_position, lifetime
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
@@ -45,8 +45,7 @@ class Endings:
         return bool(ended) and all(task.id in after_crash and self._has_crashed_soon(task) for task in ended)
 
     def _has_crashed_soon(self, task: Task) -> bool:
-        lifetime = seconds_since(task.created) - seconds_since(task.since)
-        return task.state == "failed" and lifetime < _RELAPSE and self._has_kept_running(task.node_id)
+        return task.state == "failed" and lifetime(task) < _RELAPSE and self._has_kept_running(task.node_id)
 
     def _ended(self, service_id: str) -> list[Task]:
         """The tasks that ran before and no longer do. For one that Swarm has forgotten, the oldest of its successors."""

@@ -9,16 +9,7 @@ import collections
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import is_job
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import (
-    JOB,
-    Purpose,
-    has_invalid_label,
-    purpose_of,
-    restart_condition,
-)
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Effect, unpinned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import data, task_causes, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
@@ -48,26 +39,6 @@ def check_stuck_tasks(context: Context) -> Findings:
 
 def check_tasks(context: Context) -> Findings:
     yield from _findings(tasks.problems(context))
-
-
-def check_unclear_jobs(context: Context) -> Findings:
-    """Services that pass for finished jobs, but may be servers: they restart on failure, and keep data for themselves."""
-    workloads = context.workloads
-    data_of = {each["ID"]: set(local_data(each["Spec"], workloads.policy)) for each in workloads.services}
-    users = collections.Counter(each for own in data_of.values() for each in own)
-    for service in workloads.services:
-        spec, name = service["Spec"], service["Spec"]["Name"]
-        if has_invalid_label(spec):
-            what = f"its label {JOB} is neither true nor false, and is ignored"
-            yield Finding("service_purpose_unclear", "warning", what, name, remedy="Correct or remove the label")
-        elif (
-            purpose_of(spec) is Purpose.UNCLEAR
-            and restart_condition(spec) != "none"
-            and workloads.activity(service) is Activity.FINISHED
-            and any(users[each] == 1 for each in data_of[service["ID"]])
-        ):
-            what = f"{tasks.ENDED_CLEANLY}. It has data of its own, so it may be a server that is down"
-            yield Finding("service_purpose_unclear", "warning", what, name, remedy=tasks.job_or_server_advice(name))
 
 
 def check_left_data(context: Context) -> Findings:

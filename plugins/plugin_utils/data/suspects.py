@@ -59,8 +59,8 @@ class Suspects:
             names = [name for use in copy.uses for name in self._services[use.service].names]
             if any(each.names_data(copy.data) or each.selects_service(names) for each in give_up):
                 accepted.add(copy.lineage)
-            if copy.lineage in standings and _was_refilled_by_restore(item, standings[copy.lineage]):
-                standings[copy.lineage] = dataclasses.replace(standings[copy.lineage], drops=[])
+            if copy.lineage in standings and item.lineage:
+                standings[copy.lineage] = _after_restore(standings[copy.lineage], item.lineage.chosen)
         return reviewed(point, Review(standings), observed, accepted)
 
     def _observed(self, point: Point, copy: Copy, item: DataItem) -> Doubt | None:
@@ -93,9 +93,13 @@ class Suspects:
         return facts.activity is Activity.FAILING or bool(standing and facts.activity is Activity.NEVER_STARTED)
 
 
-def _was_refilled_by_restore(item: DataItem, standing: Standing) -> bool:
-    """Data that the user had to bring back is no spool, however often that happens."""
-    return bool(standing.drops and item.lineage and item.lineage.chosen >= moment(created_of(standing.drops[-1])))
+def _after_restore(standing: Standing, restored_at: int) -> Standing:
+    """Data that the user had to bring back is no spool, however often that happens, and its next loss is news."""
+    if standing.drops and restored_at >= moment(created_of(standing.drops[-1])):
+        standing = dataclasses.replace(standing, drops=[])
+    if standing.warned and restored_at >= moment(created_of(standing.warned)):
+        standing = dataclasses.replace(standing, warned="")
+    return standing
 
 
 def suspect_warnings(point: Point) -> t.Iterator[str]:

@@ -170,6 +170,13 @@ def test_data_that_has_stayed_full_is_no_spool_any_more(swarm):
     assert warned(nights(swarm, MB, MB, 0, hours=24 * 20)) == [2]
 
 
+def test_each_loss_after_a_restore_gets_its_warning(swarm):
+    (full,) = nights(swarm, MB)
+    for dummy in range(3):
+        assert warned(nights(swarm, 0, 0)) == [0]
+        swarm.restore(full.copies[1], "w1")
+
+
 def test_data_that_is_restored_each_time_is_no_spool(swarm):
     for dummy in range(4):
         points = nights(swarm, MB, 0)

@@ -355,7 +355,8 @@ def report(play: Play) -> Plan:
         host: [each.set_aside for each in result.data if each.set_aside] for host, result in results.items() if result
     }
     if any(set_aside.values()):
-        how = "delete that directory or volume" if planned.network else "docker volume rm NAME, on its node"
+        has_path = any(name.startswith("/") for names in set_aside.values() for name in names)
+        how = "delete that directory or volume" if planned.network or has_path else "docker volume rm NAME, on its node"
         summary.lines.append(f"Remove the previous data when you no longer need it: {how}")
     summary.lines += planned.reminders
     summary.stats = RestoreDataStats(not summary.failures, planned.point, services, set_aside)

@@ -23,7 +23,7 @@ from soak.promises import Run
 
 _REUSE_MODULES = Path(__file__).resolve().parents[1] / "scenarios/helpers/callback/reuse_modules.py"
 #: Seconds after which a run counts as hanging.
-TIME_LIMIT = 900
+TIME_LIMIT = 420
 #: A line of the summary callback for a step that has changed something or takes long.
 _PROGRESS = re.compile(r"^\[\d\d:\d\d\] ", re.MULTILINE)
 

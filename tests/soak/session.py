@@ -35,7 +35,7 @@ JOBS = "jobs"
 #: The copy of a manager's key file from before a rotation.
 _KEPT = "quorate-swarm-node.key"
 #: Seconds that the applications get after a run, before a problem counts.
-_GRACE = 25
+_GRACE = 15
 _SECRET = ("swarm_data_repository", "swarm_data_copies")
 #: Their confirmation is for a part of their work only.
 _ACT_UNCONFIRMED = ("bring_nodes_back", "unlock")

@@ -11,7 +11,7 @@ import shutil
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history, points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.reading import read_next_part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_store import VerificationStore
@@ -65,8 +65,8 @@ def test_no_field_of_a_manifest_is_lost(catalog, listed):
         assert not fields_of(stored) - fields_of(encode(catalog.read(each)))
 
 
-def test_latest_has_the_files_of_the_incomplete_point_and_the_last_dump(catalog, listed, tmp_path):
-    latest = history.read_wanted(catalog, points.choose(listed, "latest", []), listed, "latest")
+def test_latest_has_the_files_of_the_incomplete_point_and_the_last_dump(catalog, tmp_path):
+    latest = history.read_chosen(catalog, history.Wanted("latest"), []).point
     origins = {copy.source: copy.point or latest.id for copy in latest.copies}
     assert origins == {"notes": INCOMPLETE, "/srv/uploads": INCOMPLETE, "ledger": WHOLE}
     assert restored_tree(catalog, latest, "/srv/uploads", tmp_path) == recorded_tree(

@@ -172,7 +172,7 @@ class Composition:
 
     def _newer_copies(self) -> t.Iterator[PassedOver]:
         for lineage in (copy.lineage for copy in self._copies if copy.lineage not in self._scope.fixed):
-            newest = next(each for each in self._points if lineage in each.copies)
+            newest = next((each for each in self._points if lineage in each.copies), self._origins[lineage])
             if newest is self._origins[lineage]:
                 continue
             doubt = newest.doubts.get(lineage)

@@ -107,15 +107,14 @@ class PointVerification:
         tried = {key_of(copy) for trial in self._trials[key].trials for copy in trial.copies}
         return [copy for copy in self._points[key].copies if key_of(copy) in tried]
 
-    def archive_entries(self, path: str, level: str, *, is_good: bool) -> t.Iterator[tuple[str, Verified]]:
+    def archive_entries(self, path: str, level: str, *, is_good: bool) -> list[tuple[str, Verified]]:
         """The result of an archive for the record, with the cluster ID. A success is recorded only to clear a failure."""
         chosen = next(each for each in self._chosen.chosen if each.archive == path)
         time, point = moment_text(self._play.now), chosen.archive_point or chosen.point.id
-        if not is_good or point in self._chosen.failed_archives:
-            yield (
-                chosen.point.cluster_id,
-                Verified("", "", ARCHIVE, level, time, point, "checked" if is_good else "failed"),
-            )
+        if is_good and point not in self._chosen.failed_archives:
+            return []
+        result = Verified("", "", ARCHIVE, level, time, point, "checked" if is_good else "failed")
+        return [(chosen.point.cluster_id, result)]
 
     @property
     def caveats(self) -> list[str]:

@@ -20,6 +20,7 @@ from ..engine.activity import has_started
 from ..engine.host_storage import DataCopy, HostStorage
 from ..engine.model import Node, Task
 from ..engine.placement import REPLACED, is_active
+from ..engine.running_tasks import by_service
 from ..engine.storage import LocalData, Policy, local_data
 from ..errors import Refused
 from ..moment import moment
@@ -105,9 +106,7 @@ def locate_data(
         hosts: What each host that has answered stores, by node ID.
         claims: What the recovery points know.
     """
-    locator, tasks = DataLocator(workloads, hosts, claims), collections.defaultdict(list)
-    for task in workloads.tasks:
-        tasks[task.service_id].append(task)
+    locator, tasks = DataLocator(workloads, hosts, claims), by_service(workloads.tasks)
     services = sorted(workloads.services, key=lambda service: service["Spec"]["Name"])
     replicated = [service for service in services if "Replicated" in service["Spec"]["Mode"]]
     return [each for service in replicated for each in locator.of_service(service, tasks[service["ID"]])]

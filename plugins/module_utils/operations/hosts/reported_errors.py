@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-import collections
 import dataclasses
 import re
 import typing as t
 
 from ...encoding import Json
 from ...engine.model import Task
+from ...engine.running_tasks import by_service
 from ...engine.survey import Survey
 from ...engine.task_problems import TaskProblem, is_suspect, task_problems
 from ...host import journal
@@ -46,15 +46,13 @@ def service_problems(host: Host, services: t.Iterable[Json]) -> list[TaskProblem
         tasks = host.engine.tasks()
     else:
         tasks = [task for service in suspects for task in host.engine.tasks(service_id=service["ID"])]
-    by_service: dict[str, list[Task]] = collections.defaultdict(list)
-    for task in tasks:
-        by_service[task.service_id].append(task)
-    problems = [problem for service in suspects for problem in task_problems(service, by_service[service["ID"]])]
+    histories = by_service(tasks)
+    problems = [problem for service in suspects for problem in task_problems(service, histories[service["ID"]])]
     waited = [problem.seconds for problem in problems if problem.state == "new"]
     if not waited or not host.daemon.systemd:
         return problems
     errors = journal.recent_errors(host.run, _unit(host), seconds=max(waited) + 3600)  # a network is created earlier
-    return [with_allocation_error(problem, by_service[problem.service_id], errors) for problem in problems]
+    return [with_allocation_error(problem, histories[problem.service_id], errors) for problem in problems]
 
 
 def with_allocation_error(problem: TaskProblem, tasks: t.Iterable[Task], errors: t.Sequence[str]) -> TaskProblem:

@@ -10,7 +10,6 @@ docs/parked_services.md explains it.
 
 from __future__ import annotations
 
-import collections
 import dataclasses
 import functools
 import secrets
@@ -24,7 +23,7 @@ from ...engine.host_storage import HostStorage
 from ...engine.model import Task, is_job
 from ...engine.placement import ENDED, REPLACED, Place, constraints_of, qualifies
 from ...engine.purpose import Purpose, purpose_of, restart_condition
-from ...engine.running_tasks import is_restarted
+from ...engine.running_tasks import by_service, is_restarted
 from ...engine.storage import Policy
 from ...moment import moment
 from ...raft import edits
@@ -100,9 +99,7 @@ class ParkingPlan:
             },
             shared={host.node_id: host.shared for host in self._hosts},
         )
-        self._tasks: dict[str, list[Task]] = collections.defaultdict(list)
-        for task in self._workloads.tasks:
-            self._tasks[task.service_id].append(task)
+        self._tasks = by_service(self._workloads.tasks)
 
     def _carry_pins(self) -> dict[str, Region]:
         """The services that have moved with their data since the store was written, each pinned to its new node."""

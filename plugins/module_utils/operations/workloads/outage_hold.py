@@ -9,7 +9,6 @@ delay (5 s by default), and replaces the tasks of a node that stays away after 3
 
 from __future__ import annotations
 
-import collections
 import dataclasses
 import functools
 import time
@@ -21,6 +20,7 @@ from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.placement import ENDED, REPLACED, qualifies
 from ...engine.purpose import Purpose, purpose_of
+from ...engine.running_tasks import by_service
 from ...engine.storage import Policy
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment_text
@@ -45,9 +45,7 @@ class _AlreadyHeld(Exception):
 
 def endangered(workloads: Workloads) -> list[Effect]:
     """The tasks that Swarm may now start without their data. Each has a hold, or the obstacle to one. Pure."""
-    history = collections.defaultdict(list)
-    for task in workloads.tasks:
-        history[task.service_id].append(task)
+    history = by_service(workloads.tasks)
     effects: list[Effect] = []
     for service in workloads.services:
         if "Replicated" in service["Spec"]["Mode"] and not _is_controlled(service["Spec"]):

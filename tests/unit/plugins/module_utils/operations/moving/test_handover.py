@@ -69,6 +69,7 @@ class Swarm:
 @pytest.fixture
 def swarm(api, clock, run_module, monkeypatch):
     monkeypatch.setattr(handover, "PROBATION", 0)
+    monkeypatch.setattr(handover.time, "monotonic", clock.time)
     return Swarm(api, run_module)
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import glob
 import hashlib
 import os
 import tempfile
@@ -78,11 +79,17 @@ def remove_leftovers(folder: Path) -> None:
         folder: That of this run, which stays as it is.
     """
     dead = max(time.time() - 86400, _started())
-    for path in folder.parent.glob("ansible-tmp-*/swarm_*"):
-        if path.parent != folder and path.stat().st_mtime < dead:
-            path.unlink()
-            with contextlib.suppress(OSError):  # there is more in it
-                path.parent.rmdir()
+    for path in matching_paths(folder.parent, "ansible-tmp-*/swarm_*"):
+        with contextlib.suppress(FileNotFoundError):  # its task has ended meanwhile
+            if path.parent != folder and path.stat().st_mtime < dead:
+                path.unlink()
+                with contextlib.suppress(OSError):  # there is more in it
+                    path.parent.rmdir()
+
+
+def matching_paths(root: Path, pattern: str) -> list[Path]:
+    """Like Path.glob(), which on some Pythons fails if a directory is removed during the search."""
+    return sorted(map(Path, glob.glob(os.path.join(glob.escape(str(root)), pattern))))
 
 
 def _started() -> float:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import glob
 import os
 import shutil
@@ -18,8 +19,9 @@ def temporary_directory(name: str = "") -> str:
     """Create a temporary directory, or reuse the one with this name. Ansible removes it when the run ends."""
     # Remove the directories of killed runs only after a day, because a newer one may belong to a running job.
     for leftover in glob.glob(os.path.join(os.path.dirname(C.DEFAULT_LOCAL_TMP), "ansible-local-*", "quorate-swarm-*")):
-        if os.path.getmtime(leftover) < time.time() - 86400:
-            shutil.rmtree(leftover, ignore_errors=True)
+        with contextlib.suppress(FileNotFoundError):  # its run has ended meanwhile
+            if os.path.getmtime(leftover) < time.time() - 86400:
+                shutil.rmtree(leftover, ignore_errors=True)
     if not name:
         return tempfile.mkdtemp(prefix="quorate-swarm-", dir=C.DEFAULT_LOCAL_TMP)
     directory = os.path.join(C.DEFAULT_LOCAL_TMP, f"quorate-swarm-{name}")

@@ -119,6 +119,8 @@ class Comparison:
             return Judged(problem, False, "not known to have worked before this run")
         if problem.kind in (SERVICE_MISSING, SERVICE_STOPPED):  # no operation removes a service, but a deployment may
             return Judged(problem, False, "changed during this run")
+        if problem.kind in _LEFT_DATA and Endings(self.before, self.now).has_wandered(self._ids[problem.service]):
+            return Judged(problem, False, "it was failing before this run, and Swarm has restarted it on another node")
         return Judged(problem, True, "worse than before this run")
 
     def _was_seen(self, before: Observation, problem: Problem) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity, activity_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import Purpose, purpose_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_position, lifetime
@@ -43,6 +44,21 @@ class Endings:
                 after_crash.add(current.id)
         ended = self._ended(service_id)
         return bool(ended) and all(task.id in after_crash and self._has_crashed_soon(task) for task in ended)
+
+    def has_wandered(self, service_id: str) -> bool:
+        """Whether a service that was failing anyway has changed nodes only after crashes. Swarm places each restart anew."""
+        spec, earlier = self.before.specs.get(service_id), self.before.histories[service_id]
+        if spec is None:
+            return False
+        failing = {own[0].position for own in by_position(earlier) if activity_of(spec, own) is Activity.FAILING}
+        known = {task.id for task in earlier if task.node_id}
+        departures = [
+            older
+            for history in by_position(task for task in self.now.histories[service_id] if task.node_id)
+            for newer, older in zip(history, history[1:])
+            if newer.id not in known and newer.node_id != older.node_id
+        ]
+        return bool(departures) and all(task.position in failing and task.state == "failed" for task in departures)
 
     def _has_crashed_soon(self, task: Task) -> bool:
         return task.state == "failed" and lifetime(task) < _RELAPSE and self._has_kept_running(task.node_id)

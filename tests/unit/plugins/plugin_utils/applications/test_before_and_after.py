@@ -176,6 +176,19 @@ def test_a_task_that_leaves_its_data_fails_unless_that_is_allowed() -> None:
 
 
 @pytest.mark.parametrize(
+    ("activity", "ending", "fails"),
+    [("failing", "failed", False), ("failing", "shutdown", True), ("running", "failed", True)],
+)
+def test_a_crash_loop_changes_nodes_by_itself(activity: str, ending: str, fails: bool) -> None:
+    before, after = swarm(), moved()
+    for task in before["n0"]["applications"]["history"]:
+        if task["service_id"] == "id-s1":
+            task.update(id="old", state="failed" if activity == "failing" else "running")
+    after["n0"]["applications"]["history"][-1]["state"] = ending
+    assert verdict(before, after) == {"task_left_data": fails}
+
+
+@pytest.mark.parametrize(
     ("constraints", "allow_stranded", "excused"),
     [([], False, []), (["node.id==id-n1"], False, ["s1"]), ([], True, ["s1"])],
     ids=["can move", "pinned", "allowed"],

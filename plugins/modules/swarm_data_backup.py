@@ -93,6 +93,12 @@ options:
     type: list
     elements: str
     default: []
+  optional_images:
+    description: Those of O(images) that only cause a note if the engine lacks their layers, and so cannot export them.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
   tags:
     description: Tags for the snapshots.
     type: list
@@ -172,6 +178,12 @@ images:
   returned: always
   type: list
   elements: dict
+unsavable_images:
+  description: Those of O(optional_images) that were not stored.
+  returned: always
+  type: list
+  elements: str
+  version_added: 1.2.0
 added: {description: "Bytes that were new to the repository, before compression.", returned: always, type: int}
 paused: {description: Seconds of the longest pause., returned: always, type: float}
 notes: {description: "Problems that did not fail the backup, such as an unhealthy container.", returned: always, type: list, elements: str}
@@ -205,6 +217,7 @@ GROUP: dict[str, t.Any] = {
 ARGUMENTS: dict[str, t.Any] = {
     "groups": {"type": "list", "elements": "dict", "default": [], "options": GROUP},
     "images": {"type": "list", "elements": "str", "default": []},
+    "optional_images": {"type": "list", "elements": "str", "default": []},
     "tags": {"type": "list", "elements": "str", "default": []},
     "private_paths": {"type": "list", "elements": "path", "default": []},
     "time_limit": {"type": "int", "default": 0},

@@ -27,6 +27,11 @@ _LARGEST_DOCUMENT = 16 << 20
 _NAMES = ("io.containerd.image.name", "org.opencontainers.image.ref.name")
 
 
+def lacks_layers(cause: str) -> bool:
+    """Whether a save has failed because the engine lacks a layer's blob. By version, it says so or omits the blob."""
+    return bool(re.search(r"archive lacks |content digest \S+ not found|no suitable export target", cause))
+
+
 class ImageArchive:
     """Checks that a saved image is whole, and removes its tags: a load would move them from the images that have them.
 

@@ -41,6 +41,7 @@ class DataBackupResult:
 
     stored: list[StoredData] = dataclasses.field(default_factory=list)
     images: list[StoredImage] = dataclasses.field(default_factory=list)
+    unsavable_images: list[str] = dataclasses.field(default_factory=list)  #: optional ones, by ID
     added: int = 0  #: bytes that were new to the repository, before compression
     paused: float = 0.0  #: seconds of the longest pause
     notes: list[str] = dataclasses.field(default_factory=list)

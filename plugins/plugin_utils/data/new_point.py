@@ -180,9 +180,8 @@ class NewPoint:
             stored = {copy.data for copy in copies if copy.node_id == node_id}
             wanted = (data for group in self.selection.groups.get(node_id, ()) for data in group.data)
             missing = [str(data) for data in wanted if data not in stored]
-            missing += [
-                f"image {each[:19]}" for each in self.images_from(node_id) if all(each != one.id for one in images)
-            ]
+            settled = {*(image.id for image in images), *self.results[node_id].unsavable_images}
+            missing += [f"image {each[:19]}" for each in self.images_from(node_id) if each not in settled]
             cause = self._play.outcome("saved", object, host).cause
             if cause.startswith(_NO_RESULT):
                 cause = f"its module was killed or has crashed ({cause}). See the journal of {host}, and run again"

@@ -50,6 +50,7 @@ class NodeStep:
     groups: list[GroupStep]
     images: list[str]
     private_paths: list[str]
+    optional_images: list[str]
 
 
 def node_steps(point: NewPoint) -> dict[str, NodeStep]:
@@ -58,7 +59,9 @@ def node_steps(point: NewPoint) -> dict[str, NodeStep]:
     tags = [DATA_TAG, SEALING_TAG, *tags_of(point.cluster_id, point.id)]
     for node_id in point.busy_nodes:
         host, groups = swarm.hosts[node_id], list(_group_steps(point, node_id))
-        steps[host] = NodeStep(tags, groups, point.images_from(node_id), swarm.archive_directories(host))
+        images = point.images_from(node_id)
+        optional = [each for each in images if point.images.selected.isdisjoint(point.images.images[each].services)]
+        steps[host] = NodeStep(tags, groups, images, swarm.archive_directories(host), optional)
     return steps
 
 

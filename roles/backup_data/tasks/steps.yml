@@ -71,6 +71,7 @@
   quorate.swarm.swarm_data_backup:
     groups: "{{ __backup_data_transfers.steps[inventory_hostname].groups }}"
     images: "{{ __backup_data_transfers.steps[inventory_hostname].images }}"
+    optional_images: "{{ __backup_data_transfers.steps[inventory_hostname].optional_images }}"
     tags: "{{ __backup_data_transfers.steps[inventory_hostname].tags }}"
     private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
     time_limit: "{{ backup_data_time_limit }}"

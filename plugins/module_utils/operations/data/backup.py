@@ -16,6 +16,7 @@ from pathlib import Path
 
 from ...data import partial_trees, trees
 from ...data.docker_command import DockerCommand
+from ...data.image_archive import lacks_layers
 from ...data.lineage import write_lineage
 from ...data.locations import Location, Volumes
 from ...data.lock import exclusive
@@ -241,8 +242,16 @@ class DataBackup:
     def _store_image(self, image_id: str) -> None:
         name = f"image {image_id[:19]}"
         docker = DockerCommand(self._within(self._seconds(name)))
-        with _naming([name]), docker.save(image_id, attempted=f"save {name}") as chunks:
-            snapshot = t.cast(Snapshot, store_chunks(self._repository(name), chunks))  # save() refuses an empty stream
+        try:
+            with _naming([name]), docker.save(image_id, attempted=f"save {name}") as chunks:
+                # save() refuses an empty stream.
+                snapshot = t.cast(Snapshot, store_chunks(self._repository(name), chunks))
+        except CopyFailed as error:
+            if image_id not in self._params["optional_images"] or not lacks_layers(error.cause):
+                raise
+            self._result.unsavable_images.append(image_id)
+            self._result.notes.append(f"A restore of the dumps of {name} will have to pull that image. {error}")
+            return
         self._result.images.append(StoredImage(image_id, snapshot.id, snapshot.size))
         self._result.added += snapshot.added
 

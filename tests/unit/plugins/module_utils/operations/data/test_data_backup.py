@@ -94,6 +94,21 @@ def test_a_dump_of_which_restic_stores_less_fails(back_up, node, repository):
     assert "restic backup for volume db: it stored 4 of 6 bytes" in result["msg"] and not result["stored"]
 
 
+@pytest.mark.parametrize("is_optional", [True, False])
+def test_an_image_without_a_layer_fails_only_if_it_was_requested(back_up, node, is_optional):
+    image = node.docker.add(Image(with_layer=False))
+    result = back_up(images=[image], optional_images=[image] * is_optional)
+    assert bool(result.get("failed")) is not is_optional and not result["images"]
+    assert result["unsavable_images"] == [image] * is_optional
+    assert "29.9.0" in (result["notes"][0] if is_optional else result["msg"])
+
+
+def test_an_optional_image_that_breaks_off_is_a_failure(back_up, node):
+    node.docker.set(output_limit=2000)
+    image = node.docker.add(Image())
+    assert "archive breaks off" in back_up(images=[image], optional_images=[image])["msg"]
+
+
 class TestFailures:
     def test_each_is_named_and_the_rest_is_stored(self, back_up, node):
         node.docker.set(output_limit=2000)

@@ -295,6 +295,10 @@ workloads:
         - One of V(running), V(resting), V(finished), V(stopped), V(never started) and V(failing).
       type: dict
       version_added: 1.2.0
+    anchors:
+      description: By the ID of a finished job, the IDs of the nodes whose removal makes Swarm run it again.
+      type: dict
+      version_added: 1.2.0
     jobs:
       description: IDs of the services whose tasks are meant to end.
       type: list

@@ -184,6 +184,7 @@ class Task:
         cpus: Reserved nano-CPUs.
         memory: Reserved bytes.
         since: When it entered its state, by the clock of its node.
+        constraints: The service's placement constraints when the task was created.
     """
 
     id: str
@@ -199,6 +200,7 @@ class Task:
     memory: int
     since: str = ""
     is_job: bool = False
+    constraints: tuple[str, ...] = ()
 
     @property
     def position(self) -> tuple[str, int | str]:
@@ -228,6 +230,7 @@ class Task:
             memory=memory,
             is_job="JobIteration" in task,
             since=status.get("Timestamp") or "",
+            constraints=tuple((spec.get("Placement") or {}).get("Constraints") or ()),
         )
 
 

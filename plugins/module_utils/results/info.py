@@ -161,6 +161,7 @@ class WorkloadInfo:
     shared: list[str]
     activities: dict[str, Activity] = dataclasses.field(default_factory=dict)  #: by service ID
     jobs: list[str] = dataclasses.field(default_factory=list)  #: IDs of the services whose tasks are meant to end
+    anchors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see Workloads.anchors_of()
 
     @classmethod
     def of(cls, workloads: Workloads, containers: t.Iterable[str] = (), shared: t.Iterable[str] = ()) -> WorkloadInfo:
@@ -173,6 +174,7 @@ class WorkloadInfo:
             shared=list(shared),
             activities={service["ID"]: workloads.activity(service) for service in workloads.services},
             jobs=[service["ID"] for service in workloads.services if workloads.runs_to_completion(service)],
+            anchors={each["ID"]: list(nodes) for each in workloads.services if (nodes := workloads.anchors_of(each))},
         )
 
 

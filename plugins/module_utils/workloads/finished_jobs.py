@@ -45,3 +45,16 @@ def global_reruns(workloads: Workloads, node_ids: t.Container[str]) -> list[str]
                 "new node, because it is global. To prevent that, remove the service before the host joins"
             )
     return sorted(lines)
+
+
+def reruns_after_removal(workloads: Workloads, node_ids: t.Container[str]) -> list[str]:
+    """A warning for each finished job that runs again once the swarm no longer lists these nodes."""
+    lines = []
+    for service in workloads.services:
+        name = service["Spec"]["Name"]
+        if hosts := [workloads.hostname(node_id) for node_id in workloads.anchors_of(service) if node_id in node_ids]:
+            lines.append(
+                f"WARNING: Swarm may run the finished job {name} again when the node of {' or '.join(hosts)} is removed, "
+                f"because its constraints have changed. To prevent that, first run: docker service scale {name}=0"
+            )
+    return sorted(lines)

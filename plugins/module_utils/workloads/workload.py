@@ -15,9 +15,9 @@ from pathlib import Path
 from ..encoding import Json
 from ..engine.activity import Activity, activity_of, runs_to_completion
 from ..engine.model import Node, Task
-from ..engine.placement import Place, is_active
+from ..engine.placement import Place, constraints_of, is_active
 from ..engine.purpose import PURPOSE, SCHEDULED, purpose_of
-from ..engine.running_tasks import by_service
+from ..engine.running_tasks import by_position, by_service
 from ..engine.storage import (
     BACKUP,
     LocalData,
@@ -53,6 +53,8 @@ class Workloads:
     activities: t.Mapping[str, Activity] = dataclasses.field(default_factory=dict)
     #: The IDs of the jobs of any kind among those services.
     jobs: t.Container[str] = ()
+    #: By service ID, likewise, the result of anchors_of() where it is not empty.
+    anchors: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
 
     @functools.cached_property
     def nodes(self) -> dict[str, Node]:
@@ -79,6 +81,18 @@ class Workloads:
         if service["ID"] in self.activities:
             return service["ID"] in self.jobs
         return runs_to_completion(service["Spec"], self._histories[service["ID"]])
+
+    def anchors_of(self, service: Json) -> t.Sequence[str]:
+        """The IDs of the nodes whose removal makes Swarm run a finished job again.
+
+        A task with outdated constraints is only kept while its node meets the new ones (moby/swarmkit IsTaskDirty).
+        """
+        if service["ID"] in self.activities:
+            return self.anchors.get(service["ID"], ())
+        if "Replicated" not in (service["Spec"].get("Mode") or ()) or self.activity(service) is not Activity.FINISHED:
+            return ()
+        last = (history[0] for history in by_position(self._histories[service["ID"]]))
+        return sorted({task.node_id for task in last if list(task.constraints) != constraints_of(service["Spec"])})
 
     def hostname(self, node_id: str) -> str:
         return (self.nodes[node_id].hostname if node_id in self.nodes else "") or node_id

@@ -17,7 +17,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settin
     NetworkSettings,
     settings_for_rejoin,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import finished_jobs, global_reruns
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import (
+    finished_jobs,
+    global_reruns,
+    reruns_after_removal,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match, former_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
@@ -108,7 +112,7 @@ def plan_join(
         lines += dataclasses.replace(impact.with_idle_nodes(replaces), ports=(), containers=()).lines()
     else:
         lines += _impact_lines(host, impact)
-    lines += global_reruns(workloads, replaces)
+    lines += [*global_reruns(workloads, replaces), *reruns_after_removal(workloads, replaces)]
     places = [place for place in workloads.places if place.node.id in replaces]
     for place in places:
         lines += check_data(host, info, workloads, place, is_same_host=bool(own_ids), attempted=attempted)

@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import RemoteManager
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import reruns_after_removal
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
@@ -153,7 +154,7 @@ def _add_removals(plan: ManagersPlan, play: Play, view: HostInfo) -> None:
         if refusal := impact.refusal(f"remove the entry of {node.name}", prefix=SITE_PREFIX):
             plan.lines.append(str(refusal))
         else:
-            plan.lines += impact.lines()
+            plan.lines += [*impact.lines(), *reruns_after_removal(workloads, [node.id])]
             gone.append(node)
     plan.lines += [f"Will remove the entry of {node.name}, which is no longer a manager" for node in gone]
     plan.gone = node_changes.node_refs(gone)

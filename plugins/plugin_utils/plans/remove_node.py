@@ -9,6 +9,7 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import reruns_after_removal
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import require_no_restore_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
@@ -109,7 +110,7 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
     given_up = services_with_data_on(Observation(play, _swarm_of(infos, through)), node_id)
     if given_up and not moves:
         result.lines.append(f"{name} has the current data of {', '.join(given_up)}, which will be given up")
-    result.lines += impact.lines()
+    result.lines += [*impact.lines(), *reruns_after_removal(workloads, [node_id])]
     if node and node.state == "ready" and not options.drain:
         result.lines.append(
             f"Will not drain {name}: its tasks will stop before they start elsewhere (remove_node_drain is false)"

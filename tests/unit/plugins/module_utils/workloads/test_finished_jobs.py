@@ -7,7 +7,12 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import finished_jobs, global_reruns
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import (
+    finished_jobs,
+    global_reruns,
+    reruns_after_removal,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import HOLD, Hold
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.replaced_constraints import constraints_on
@@ -38,6 +43,18 @@ def test_a_global_job_is_named_for_the_nodes_that_would_run_it():
     assert "finished job tune again if w1 joins" in global_reruns(swarm, ["id-m1", "id-w1"])[0]
     service["Spec"]["Labels"]["swarm.cronjob.enable"] = "true"
     assert "resting job tune again" in global_reruns(dataclasses.replace(swarm), ["id-w1"])[0]
+
+
+@pytest.mark.parametrize(("then", "warnings"), [([], 1), (["node.role==worker"], 0)])
+def test_a_job_whose_constraints_have_changed_is_named_for_the_node_of_its_last_run(then, warnings):
+    task = api_task("seed", "w1", state="complete", desired="shutdown")
+    task["Spec"] = {"Placement": {"Constraints": then}}
+    swarm = workloads([restarted(api_service("seed", "node.role==worker"), Condition="none")], [task])
+    info = WorkloadInfo.of(swarm)
+    on_controller = dataclasses.replace(swarm, tasks=info.tasks, activities=info.activities, anchors=info.anchors)
+    assert reruns_after_removal(on_controller, ["id-m1"]) == []
+    lines = reruns_after_removal(on_controller, ["id-w1"])
+    assert len(lines) == warnings and all("docker service scale seed=0" in line for line in lines)
 
 
 @pytest.mark.parametrize(("outcome", "seconds", "holds"), [("complete", 86400, []), ("failed", 5, [True])])

@@ -173,7 +173,7 @@ class World:
             return False
         services = {each["ID"]: self.services[name] for name, each in state.swarm.services.items()}
         tasks = [task for task in tasks if task["ServiceID"] in services]
-        if any(services[task["ServiceID"]].is_job and task.get("NodeID") in up and _is_busy(task) for task in tasks):
+        if any(services[task["ServiceID"]].is_job and _is_busy(task, up) for task in tasks):
             return False
         tasks = [task for task in tasks if services[task["ServiceID"]].runs]
         working = {task.container for task in state.tasks if is_working(task, self.services[task.service])}
@@ -352,9 +352,14 @@ def _container(task: Json) -> str:
     return str(task["Status"].get("ContainerStatus", {}).get("ContainerID", ""))[:12]
 
 
-def _is_busy(task: Json) -> bool:
-    has_ended = task["Status"]["State"] in ("complete", "failed", "rejected", "shutdown", "pending")
-    return task["DesiredState"] in ("running", "complete") and not has_ended
+def _is_busy(task: Json, up: Collection[str]) -> bool:
+    """The scheduler gives a pending task an error once it has found no node for it."""
+    status = task["Status"]
+    if task["DesiredState"] not in ("running", "complete"):
+        return False
+    if status["State"] in ("new", "pending"):
+        return not status.get("Err")
+    return task.get("NodeID") in up and status["State"] not in ("complete", "failed", "rejected", "shutdown")
 
 
 def _is_rejected_again(task: Json, tasks: Sequence[Json]) -> bool:

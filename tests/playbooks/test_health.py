@@ -49,6 +49,13 @@ def test_a_key_that_nobody_keeps_is_found(site: Site) -> None:
     assert all_up(site, 3, 3)
 
 
+def test_a_restarted_manager_is_unlocked(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], key=KEY)
+    site.world.hosts["m2"].update(engine=False)
+    run = site.play("health", "health_remedy=restart", "health_confirmed=yes", swarm_unlock_keys=[KEY])
+    assert run.status == 0 and "3 of 3 managers reachable" in run.output, run.output
+
+
 def test_each_damaged_manager_is_diagnosed_and_none_is_started(site: Site) -> None:
     site.world.add_swarm(RED, ["m1", "m2", "m3", "m4", "m5"], key=KEY)
     for name, kind in (("m2", "raft_log"), ("m4", "snapshot")):

@@ -38,6 +38,7 @@ class RepairStep:
     prepares: bool  #: check the engine before a reboot, which a frozen host cannot do
     reboots: bool
     power_cycles: bool  #: run reboot_command on the controller
+    unlocks: str  #: the cluster ID if the manager comes back locked, else empty
     replaces: bool
     replacement: str  #: node ID of the worker to promote
     reboot_command: str
@@ -69,12 +70,12 @@ def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles)
         if _is_needed_for_quorum(swarm, member):
             lines.append(f"The swarm will have no quorum while {member.name} restarts")
         volumes = shared_volumes(workloads, member.node_id)
-        steps.append(_step(play, member, actor=actor, replacement=replacement, impact=impact, volumes=volumes))
+        steps.append(_step(play, swarm, member, actor=actor, replacement=replacement, impact=impact, volumes=volumes))
     return steps, lines
 
 
 def _step(
-    play: Play, member: Member, *, actor: str, replacement: str, impact: Impact, volumes: list[str]
+    play: Play, swarm: SwarmSummary, member: Member, *, actor: str, replacement: str, impact: Impact, volumes: list[str]
 ) -> RepairStep:
     options = play.options_for(HealthOptions)
     command = str(play.inventory(member.host).health_reboot_command or options.reboot_command)
@@ -88,6 +89,7 @@ def _step(
         prepares=options.remedy == "reboot" and not member.is_silent,
         reboots=options.remedy == "reboot" and not command,
         power_cycles=options.remedy == "reboot" and bool(command),
+        unlocks=swarm.cluster_id if swarm.autolock and options.remedy != "replace" else "",
         replaces=options.remedy == "replace",
         replacement=replacement,
         reboot_command=command,

@@ -49,6 +49,28 @@
         ansible_become: false
       when: __health_lost.power_cycles
 
+    - name: Unlock the manager
+      when: __health_lost.unlocks | length > 0
+      ignore_unreachable: true
+      ignore_errors: true # noqa ignore-errors -- without a key, the user can unlock it during the wait below
+      block:
+        - name: Wait for the host
+          ansible.builtin.wait_for_connection:
+            timeout: "{{ __health_lost.seconds }}"
+          delegate_to: "{{ __health_lost.host }}"
+          when: __health_lost.power_cycles
+
+        - name: Wait for the engine
+          quorate.swarm.swarm_engine:
+            state: started
+          delegate_to: "{{ __health_lost.host }}"
+          when: not __health_lost.restarts
+
+        - name: Submit the unlock key
+          quorate.swarm.swarm_unlock:
+            escrow_cluster_id: "{{ __health_lost.unlocks }}"
+          delegate_to: "{{ __health_lost.host }}"
+
     - name: Promote a worker as the replacement
       quorate.swarm.swarm_node:
         node: "{{ __health_lost.replacement }}"

@@ -151,6 +151,7 @@ def replay(session: Session) -> None:
     variables = {"swarm_recovery_point": "latest", "replay_start": True}
     records = [session.latest()[stream] for stream in world.ledger.due()]
     session.operate(Request("replay", variables, asked=world.services, restores=records, joins=names))
+    back_up(session, anew=True)  # the earlier points belong to another swarm
 
 
 @episode(KILLED, SLOW, weight=2)

@@ -23,7 +23,8 @@ def maintain(session: Session) -> None:
     tasks = session.controller.home / "restart.yml"
     tasks.write_text("- name: Restart the engine\n  ansible.builtin.command: systemctl restart docker\n")
     work = session.rng.choice(({"maintain_reboot": "always"}, {"maintain_tasks": str(tasks)}))
-    variables = {**work, "maintain_allow_outage": True, "maintain_pause_after": 2}
+    known = [f"service_below_replicas:{name}" for name, each in session.world.services.items() if each.is_broken]
+    variables = {**work, "maintain_allow_outage": True, "maintain_pause_after": 2, "swarm_accepted_findings": known}
     run = session.operate(Request("maintain", variables), cold_backup())
     labels = [label for node in session.world.swarm().nodes for label in node["Spec"]["Labels"]]
     session.require(run.status != 0 or "quorate.swarm.maintained" in labels, "a node is maintained")

@@ -151,6 +151,10 @@ objects:
       description: Whether the service was failing or had never started, and is not waited for. False if O(objects) lists it.
       type: bool
       version_added: 1.2.0
+    runs_early:
+      description: Whether the service is a job that was between two runs, and runs as soon as it is started.
+      type: bool
+      version_added: 1.2.0
     stops_first: {description: Whether all tasks of a service stop before the new ones start., type: bool}
 left_out:
   description: Requested objects that are not created or started.

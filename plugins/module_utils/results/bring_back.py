@@ -34,6 +34,7 @@ class Entry(SwarmObject):
     data: list[str] = dataclasses.field(default_factory=list)
     stops_first: bool = False
     was_failing: bool = False  #: whether the service did not work before either, and is not waited for
+    runs_early: bool = False  #: whether it is a periodic job, which Swarm runs as soon as it has tasks
 
 
 @dataclasses.dataclass

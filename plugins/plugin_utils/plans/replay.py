@@ -147,7 +147,9 @@ def _preview(play: Play) -> Preview:
     else:
         lines.append(f"All objects in {'replay_only' if options.only else 'the archive'} exist in this swarm.")
     stuck = [entry for entry in found.objects if options.start and entry.held and entry.cannot_run]
-    failures = [f"Could not start {name_of(entry)}: {entry.cannot_run}. {_STUCK}" for entry in stuck]
+    failures = [
+        f"Could not start {name_of(entry)}: {entry.cannot_run}. {_STUCK}" for entry in stuck if not entry.was_failing
+    ]
     return Preview(lines=lines, failures=failures)
 
 

@@ -126,7 +126,10 @@ def planned_details(entry: Entry) -> list[str]:
     details += [f"{'when started' if entry.held else 'will start'}: {text}" for text in entry.data]
     if entry.cannot_run:
         details.append(f"CANNOT RUN: {entry.cannot_run}")
-    return [f"{name_of(entry)} {text}" for text in details]
+    lines = [f"{name_of(entry)} {text}" for text in details]
+    if entry.runs_early and not entry.held:
+        lines.append(f"WARNING: the periodic job {entry.name} will run again at once, outside its schedule")
+    return lines
 
 
 def unfinished_work(result: BringBackResult) -> list[str]:

@@ -317,8 +317,9 @@ class BringBack:
     def _plan_tasks(self, change: Change) -> None:
         """Find out whether a service can run, and where its tasks have to start."""
         change.entry.cannot_run = self._why_not_runnable(change.body)
-        was_broken = self.activities.get(change.former_id) in (Activity.FAILING, Activity.NEVER_STARTED)
-        change.entry.was_failing = was_broken and f"service/{change.entry.name}" not in self.words
+        change.entry.was_failing = self._was_failing(change.former_id, change.entry.name)
+        was_resting = self.activities.get(change.former_id) is Activity.RESTING
+        change.entry.runs_early = was_resting and wants_tasks(change.body) and (not change.now or change.entry.released)
         change.is_stuck = bool(change.entry.cannot_run) and wants_tasks(change.body)
         if not local_data(change.body, self.swarm.policy):
             return
@@ -331,6 +332,11 @@ class BringBack:
             placement.slots = {}
         if change.now and placement.slots and not placement.kept:
             change.entry.stops_first = change.now["ServiceStatus"]["RunningTasks"] > 0
+
+    def _was_failing(self, former_id: str, name: str) -> bool:
+        """Whether a service need not work, because it did not before, and the user has not named it."""
+        was_broken = self.activities.get(former_id) in (Activity.FAILING, Activity.NEVER_STARTED)
+        return was_broken and f"service/{name}" not in self.words
 
     def _why_not_runnable(self, spec: Json) -> str:
         if "Replicated" in spec["Mode"] and not wants_tasks(spec):

@@ -12,6 +12,7 @@ import functools
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import Activity
 from ...engine.creation import differences, name_of, with_ids
 from ...engine.model import Node
 from ...module import Host
@@ -148,8 +149,13 @@ class Replay(BringBack):
             change.entry.substitutions += [f"the archive's {path} instead of the current value" for path in edited]
 
     def _plan_tasks(self, change: Change) -> None:
-        """A service that cannot run stays without tasks, so that a later run can still adapt its constraints and place its tasks."""
+        """A service that cannot run stays without tasks, so that a later run can still adapt its constraints and place its tasks.
+
+        One that had never started is created as it was, and waits for a node as it did.
+        """
         super()._plan_tasks(change)
+        if change.entry.was_failing and self.activities[change.former_id] is Activity.NEVER_STARTED:
+            change.is_stuck = False
         if change.entry.resumed or (self.params["start"] and not change.is_stuck):
             return
         change.body, change.placement = with_unstarted(change.body), TaskPlacement()
@@ -167,7 +173,7 @@ class Replay(BringBack):
             entry, now = Entry(past.kind, past.name, exists=True), self.by_name[key_of(past)]
             wanted = with_ids(self._former_body(past)[0], self.ids)
             if past.kind == "services":
-                entry.held = is_unstarted(now["Spec"])
+                entry.held, entry.was_failing = is_unstarted(now["Spec"]), self._was_failing(past.id, past.name)
                 entry.cannot_run = self._why_not_runnable(wanted if entry.held else now["Spec"])
                 now = {"Spec": original_spec(now["Spec"], keep=[UNSTARTED])}
                 if entry.held:

@@ -299,6 +299,22 @@ def test_replay_keeps_a_service_that_cannot_run_without_tasks_and_fails(replay, 
     assert scheduler.swarm.services[0]["Spec"]["Mode"] == {"Replicated": {"Replicas": 0}}
 
 
+@pytest.mark.parametrize(("activity", "replicas"), [(Activity.NEVER_STARTED, 1), (Activity.FAILING, 0)])
+def test_replay_and_its_rerun_excuse_a_service_that_did_not_run_before(replay, store, scheduler, activity, replicas):
+    store.add_service(api_service("web", "node.labels.gpu==true"), removed=0)
+    store.doing["id-web"] = activity
+    for result in (replay(), replay()):
+        assert not result.get("failed") and result["objects"][0]["was_failing"]
+        assert scheduler.swarm.services[0]["Spec"]["Mode"] == {"Replicated": {"Replicas": replicas}}
+
+
+@pytest.mark.parametrize("replicas", [0, 1])
+def test_a_resting_job_runs_early_if_it_has_replicas(bring_back, store, replicas):
+    store.add_service(api_service("export", replicas=replicas))
+    store.doing["id-export"] = Activity.RESTING
+    assert bring_back(objects=["service/export"])["objects"][0]["runs_early"] is bool(replicas)
+
+
 def test_replay_changes_nodes_and_settings_but_not_in_check_mode(replay, store, scheduler, api):
     store.add_node("w1", labels={"zone": "a", "quorate.swarm.placing-paused": "1"}, availability="pause")
     store.add_node("lost")

@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import SHORT_JOB, MaintenanceRecord
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX
@@ -31,11 +32,11 @@ def health_problem(swarm: SwarmHealth, *, has_escrow: bool, allow_outage: bool) 
     if swarm.host and any(MaintenanceRecord.of(node.labels) for node in swarm.nodes):
         return ""  # the node that an earlier run left in maintenance may be the cause of the findings
     accepted = (*_FIXED_BY_THE_RUN, "fault_tolerance_too_low") if allow_outage else _FIXED_BY_THE_RUN
-    return " ".join(
-        f"{finding.id} ({finding.object}): {finding.what}. {finding.remedy}."
-        for finding in swarm.findings
-        if finding.severity == "error" and finding.id not in accepted
-    )
+    errors = [finding for finding in swarm.findings if finding.severity == "error" and finding.id not in accepted]
+    sentences = [f"{finding.id} ({finding.object}): {finding.what}. {finding.remedy}." for finding in errors]
+    if broken := [f"{finding.id}:{finding.object}" for finding in errors if finding.id == BELOW_REPLICAS]:
+        sentences.append(f"If that is a known failure, add {','.join(broken)} to swarm_accepted_findings.")
+    return " ".join(sentences)
 
 
 def upgrade_problem(swarm: SwarmHealth, upgrades: t.Iterable[Upgrade], accepted: t.Container[str]) -> str:

@@ -44,7 +44,7 @@ def problems(seen: Observation, joining: t.Container[str] = ()) -> list[Problem]
     return [
         *_gossip_problems(seen, views, joining),
         *_problems_outside_the_play(seen, views, joining),
-        *_packet_problems(views, joining),
+        *_packet_problems(seen, views, joining),
         *_name_problems(seen, views, joining),
         *(problem for view in views.all for problem in _host_problems(seen, view)),
     ]
@@ -86,7 +86,9 @@ def _is_explained_by_ingress(problem: Problem, before: Observation) -> bool:
     """Whether as many links between these hosts were already dead on the ingress network, which every node is on."""
     views = Views(before.swarm.infos)
     ingress = {network.name for view in views.all for network in view.overlay.networks if network.ingress}
-    dead = (each for each in _packet_problems(views, ()) if each.kind == UNREACHABLE and each.subject in ingress)
+    dead = (
+        each for each in _packet_problems(before, views, ()) if each.kind == UNREACHABLE and each.subject in ingress
+    )
     return any(set(problem.hosts) <= set(each.hosts) and problem.broken <= each.broken for each in dead)
 
 
@@ -145,15 +147,19 @@ class _Link(t.NamedTuple):
     def name(self) -> str:
         return f"{self.source.host} to {self.target.host}"
 
+    @property
+    def lacks_endpoint(self) -> bool:
+        return all(path.address != self.target.data_path_address for path in self.network.paths or ())
 
-def _packet_problems(views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+
+def _packet_problems(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
     """One problem for each network and cause. Only hosts of the play count as targets: a Windows node need not answer."""
     lost, too_large = collections.defaultdict(list), collections.defaultdict(list)
     for view, network, others in views.pairs():
         if network.paths is None or network.mtu is None:
             continue
         largest = {path.address: path.largest for path in network.paths}
-        lacks_endpoints = len(largest) < len(others) and view.host not in joining
+        lacks_endpoints = len(largest) < max(len(others), len(network.peers) - 1) and view.host not in joining
         for other in others:
             unknown = 0 if lacks_endpoints and other.host not in joining else None
             size = largest.get(other.data_path_address, unknown)
@@ -161,7 +167,7 @@ def _packet_problems(views: Views, joining: t.Container[str]) -> t.Iterator[Prob
                 lost[network.name].append(_Link(view, other, network, 0))
             elif size is not None and size < network.mtu:
                 too_large[network.name].append(_Link(view, other, network, size))
-    yield from (_unreachable(links) for dummy, links in sorted(lost.items()))
+    yield from (_unreachable(seen, links) for dummy, links in sorted(lost.items()))
     yield from (_mtu_too_large(links) for dummy, links in sorted(too_large.items()))
 
 
@@ -170,7 +176,7 @@ def _link_problem(kind: str, links: t.Sequence[_Link], message: str, remedy: str
     return Problem(kind, links[0].network.name, message, remedy, "warning", hosts=hosts, broken=len(links))
 
 
-def _unreachable(links: t.Sequence[_Link]) -> Problem:
+def _unreachable(seen: Observation, links: t.Sequence[_Link]) -> Problem:
     message = f"no packet crosses the overlay network from {abridged(link.name for link in links)}"
     remedy = "Allow the data path port (4789/udp by default) between the nodes, in both directions"
     ends = {end.host: end for link in links for end in (link.source, link.target)}
@@ -187,6 +193,10 @@ def _unreachable(links: t.Sequence[_Link]) -> Problem:
         remedy += (
             ". Also allow IP protocol 50 (ESP). The kernels must support it, and the engines should have one version"
         )
+    if unannounced := next((link for link in links if link.lacks_endpoint), None):
+        source, target = unannounced.source, unannounced.target
+        remedy += f". But {source.host} knows no endpoint of {target.host}, so first let that announce them again"
+        remedy += f". {restart_engine(seen, target)}"
     return _link_problem(UNREACHABLE, links, message, remedy)
 
 

@@ -259,3 +259,13 @@ def test_a_host_that_has_lost_its_data_path_address_is_named(separate: list[str]
     (problem,) = network.problems(observed(infos))
     assert problem.key == ("overlay_unreachable", "app")
     assert ("swarm_data_path_address for w1" in problem.remedy) is is_named
+
+
+def test_a_peer_outside_the_play_does_not_hide_one_that_has_announced_no_endpoint() -> None:
+    infos = converged()
+    outside = "198.51.100.7"
+    app(infos, "m2")["peers"].append(outside)
+    app(infos, "m2")["paths"] = [{"address": outside, "largest": 1450}]
+    (problem,) = network.problems(observed(infos))
+    assert problem.key == ("overlay_unreachable", "app")
+    assert "ansible w1 --become -m quorate.swarm.swarm_engine" in problem.remedy

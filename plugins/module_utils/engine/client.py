@@ -311,6 +311,11 @@ class Engine:
         params = {} if service_id is None else {"filters": json.dumps({"service": [service_id]})}
         return [Task.from_api(task) for task in self._read("/tasks", "the tasks of the swarm", params=params)]
 
+    def overlay_networks(self) -> list[Json]:
+        """Those that exist on this host; on a manager also the others of its swarm."""
+        params = {"filters": json.dumps({"driver": ["overlay"]})}
+        return list(self.call("GET", "/networks", attempted="read the overlay networks", params=params, timeout=QUICK))
+
     def containers(self) -> list[Json]:
         """All containers of this host, including stopped ones."""
         return self._read("/containers/json", "the containers", params={"all": "true"})

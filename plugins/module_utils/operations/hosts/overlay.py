@@ -11,7 +11,6 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import dataclasses
-import json
 import re
 import time
 import typing as t
@@ -134,8 +133,7 @@ def _with_services(host: Host, seen: OverlayInfo) -> OverlayInfo:
 def local_networks(engine: Engine) -> list[Json]:
     """The overlay networks that exist on this node. A manager also lists the others, without peers."""
     attempted, networks = "read the overlay networks", []
-    params = {"filters": json.dumps({"driver": ["overlay"]})}
-    for listed in engine.call("GET", "/networks", attempted=attempted, params=params, timeout=QUICK):
+    for listed in engine.overlay_networks():
         with contextlib.suppress(EngineError):  # its last container has ended
             networks.append(engine.call("GET", f"/networks/{listed['Id']}", attempted=attempted, timeout=QUICK))
     return sorted((network for network in networks if network.get("Peers")), key=lambda network: network["Name"])

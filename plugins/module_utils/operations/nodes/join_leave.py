@@ -42,6 +42,8 @@ _NOT_A_MEMBER = Membership("absent", node_id=None, cluster_id=None, address=None
 #: Seconds for which a service must be up to rule out a crash loop on its swarm state (docs/how_swarm_behaves.md,
 #: Stop and start).
 _STEADY = 30.0
+#: Seconds that an engine gets to remove its overlay networks. A standalone container can keep one for ever.
+_TEARDOWN = 20
 _BOTH_WAYS = "that the managers and this host reach one another at port 2377"
 
 
@@ -425,4 +427,6 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
         attempted="confirm that this host has left its swarm",
         timeout=host.params["wait_timeout"],
     )
+    # A network that survives until the next join is cut off (docs/how_swarm_behaves.md, Gossip).
+    watch(engine.overlay_networks, lambda left: not left, first=[], timeout=_TEARDOWN, tolerate=(SwarmError,))
     return aside

@@ -51,6 +51,7 @@ class Host:
                 "/info": lambda dummy: [200, {**self.info, "DockerRootDir": str(directory.parent)}],
                 "/nodes": lambda dummy: [200, self.nodes],
                 "/containers/json": [200, []],
+                "/networks": [200, []],
                 "POST /swarm/join": self._become(lambda body: MANAGER if "manager" in body["JoinToken"] else WORKER),
                 "POST /swarm/init": self._become(lambda dummy: MANAGER),
                 "POST /swarm/leave": self._become(lambda dummy: INACTIVE),
@@ -553,6 +554,14 @@ def test_start_engine_false_leaves_the_engine_stopped(run_module, host, service)
     assert (Path(done["quarantine"]) / "state.json").exists()
     assert service.commands[-1] == "systemctl stop docker.socket docker.service"
     assert done["nodes"] is None
+
+
+@pytest.mark.parametrize(("lingers", "waited"), [(2, 2), (3600, 20)])
+def test_a_leave_ends_when_the_overlay_networks_are_gone(run_module, host, clock, lingers, waited):
+    host.info, began = WORKER, clock.now
+    host.api.answers["/networks"] = lambda dummy: [200, [{"Name": "app"}] * (clock.now < began + lingers)]
+    assert run_module(swarm_member.main, state="absent")["changed"]
+    assert clock.now - began == waited
 
 
 def test_a_rejoin_ignores_start_engine_and_returns_the_nodes(run_module, host, service, peers):

@@ -275,6 +275,7 @@ def test_create(api: FakeApi, clock: Clock) -> None:
 @pytest.mark.parametrize(("answer", "force"), [([200, None], False), (HANG, True)])
 def test_leave(api: FakeApi, clock: Clock, answer: Answer, force: bool) -> None:
     api.answers.update({"/info": in_turn(WORKER, WORKER, INACTIVE), "POST /swarm/leave": answer})
+    api.answers["/networks"] = [200, []]
     assert module.leave(host(), Survey("worker"), force=force) is None
     assert api.asked("POST")[0].params == {"force": str(force).lower()}
 

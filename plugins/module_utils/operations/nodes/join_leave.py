@@ -428,5 +428,5 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
         timeout=host.params["wait_timeout"],
     )
     # A network that survives until the next join is cut off (docs/how_swarm_behaves.md, Gossip).
-    watch(engine.overlay_networks, lambda left: not left, first=[], timeout=_TEARDOWN, tolerate=(SwarmError,))
+    watch(lambda: not engine.overlay_networks(), bool, first=False, timeout=_TEARDOWN, tolerate=(SwarmError,))
     return aside

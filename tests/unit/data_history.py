@@ -17,10 +17,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.contents import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import backup_data
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import NODES, app, data_play, stored, swarm_of
 

@@ -30,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_tree
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import directory, points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.contents import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import SEAL_TAG, DataSnapshots
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
     Point,
@@ -40,7 +41,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import contents_of, digest_of
 
 #: Tags of the snapshot of a recovery point.
 POINT_TAG, COMPLETE_TAG = "quorate-swarm-point", "complete"

@@ -18,19 +18,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.composition import Composition, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import named_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import read_judgement
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import ledger_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ranking import JudgedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_store import VerificationStore
-
-
-def read_ledger(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> tuple[Ledger, list[str]]:
-    """The ledger of a swarm with these points, newest first, and a warning for each point that cannot be read."""
-    warnings: list[str] = []
-    return ledger_of(_readable(catalog, listed, warnings)), warnings
 
 
 @dataclasses.dataclass(frozen=True)
@@ -161,11 +154,3 @@ def read_chosen(
     with contextlib.suppress(SwarmError):  # the record stops no restore
         failed = VerificationStore(catalog.repository).read(chosen.cluster_id).failed_archives
     return history.best_with_archive(archive_directory, failed)
-
-
-def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint], problems: list[str]) -> t.Iterator[Point]:
-    for each in listed:
-        try:
-            yield catalog.read(each)
-        except SwarmError as error:
-            problems.append(f"the data of recovery point {each.id}, which cannot be read: {error}")

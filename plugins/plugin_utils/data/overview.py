@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.repository impo
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import POINT_TAG, Catalog, listed_points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.contents import other_contents
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DataSnapshots
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
@@ -26,7 +27,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Flaw, Point, Review, tag_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import other_contents
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_store import VerificationStore
 

@@ -12,13 +12,21 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import points, retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog, Inventory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.contents import (
+    Contents,
+    contents_of,
+    covers,
+    describe,
+    is_full_and_good,
+    other_contents,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import read_judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import Pruned, RemovedPoints
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import Contents, Reason, Series, contents_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import Reason, Series
 
 _KEPT = {
     Reason.LAST: "Kept {points} for the last copy of {data}. quorate.swarm.remove_points removes it",
@@ -113,7 +121,7 @@ def _kept_lines(point: Point, verdict: retention.Verdict, series: Series) -> t.I
     for listed, reasons in verdict.spared.items():
         for reason, items in reasons.items():
             if reason is not Reason.COMPLETE or len(reasons) == 1:
-                alike[reason, abridged(sorted({retention.describe(each, names) for each in items}))].append(listed)
+                alike[reason, abridged(sorted({describe(each, names) for each in items}))].append(listed)
     for (reason, data), own in alike.items():
         yield _KEPT[reason].format(points=points.listing(own), data=data)
     if series.other:
@@ -168,14 +176,14 @@ def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) 
             continue
         own, lost, last_good = contents_of(point, judgement), [], []
         for copy in point.copies:
-            covering = [one for one in others if retention.covers(one, copy)]
-            is_matched = any(retention.is_full_and_good(one, copy.lineage) for one in covering)
+            covering = [one for one in others if covers(one, copy)]
+            is_matched = any(is_full_and_good(one, copy.lineage) for one in covering)
             if not covering:
                 lost.append(point.describe(copy))
-            elif retention.is_full_and_good(own, copy.lineage) and not is_matched:
+            elif is_full_and_good(own, copy.lineage) and not is_matched:
                 last_good.append(point.describe(copy))
         named = set().union(*others)
-        lost += [what for item, what in retention.other_contents(point).items() if item not in named]
+        lost += [what for item, what in other_contents(point).items() if item not in named]
         if lost:
             yield f"{each.id} has the last copy of {', '.join(lost)}"
         if last_good:

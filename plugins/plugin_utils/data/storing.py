@@ -20,11 +20,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage import Damage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.history import read_ledger
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judging import read_review
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, Review
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import listing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import ledger_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, Point, Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint, listing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.pruning import SoundPoints, apply_retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, Place, StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sheet_storage import place_sheet
@@ -41,6 +41,20 @@ def open_repository(catalog: Catalog, cluster_ids: t.Sequence[str], *, check_mod
         opened.ledgers[cluster_id], problems = read_ledger(catalog, own)
         opened.notes.extend(f"The swarm was not compared with {problem}" for problem in problems)
     return opened
+
+
+def read_ledger(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> tuple[Ledger, list[str]]:
+    """The ledger of a swarm with these points, newest first, and a warning for each point that cannot be read."""
+    warnings: list[str] = []
+    return ledger_of(_readable(catalog, listed, warnings)), warnings
+
+
+def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint], problems: list[str]) -> t.Iterator[Point]:
+    for each in listed:
+        try:
+            yield catalog.read(each)
+        except SwarmError as error:
+            problems.append(f"the data of recovery point {each.id}, which cannot be read: {error}")
 
 
 def store(

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.contents import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import contents_of, digest_of
 from ansible_collections.quorate.swarm.tests.unit.data_history import History
 
 FIXTURES = Path(__file__).parents[3] / "fixtures"

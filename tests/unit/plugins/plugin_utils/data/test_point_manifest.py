@@ -12,10 +12,10 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data import catalog, manifest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.contents import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import host_steps
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.retention import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, fresh, point_of

@@ -22,16 +22,16 @@ from pathlib import Path
 from common import MEGABYTE, Bench, Series, execute
 from data_retention import identifier
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import copying, storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Ledger,
     PointArchive,
     created_of,
     tags_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
 

@@ -17,7 +17,7 @@ from common import Bench, Series
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo, VolumeInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of

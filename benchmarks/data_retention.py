@@ -21,11 +21,11 @@ from common import Bench, Series
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.data_snapshots import DATA_TAG, SEALING_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Ledger, created_of, tags_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, created_of, tags_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import point_of
 
 DEFAULT_ROUNDS = 1

@@ -13,9 +13,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.argspec import regis
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import tunnel
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import NodeAccess, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import tunnel
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+    main_repository,
+    repository_in_use,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import NodeAccess, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
 
 

@@ -17,20 +17,19 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import (
-    copying,
-    evidence,
-    history,
-    pruning,
-    reading,
-    storing,
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+    main_repository,
+    repository_in_use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository, repository_in_use
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import StoredPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence, reading
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory

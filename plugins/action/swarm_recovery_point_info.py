@@ -12,19 +12,19 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import (
-    Overviews,
-    RepositoryOverview,
-    read_overview,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     COPIES,
     USE_COPY,
     copies_of,
     main_repository,
     repository_in_use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
+    Overviews,
+    RepositoryOverview,
+    read_overview,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 ARGUMENTS: Json = {

@@ -43,8 +43,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import main_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import main_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import is_wanted

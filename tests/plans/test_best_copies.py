@@ -19,7 +19,7 @@ from test_plans import Site
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import evidence
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence
 
 QUEUE = {"restore_data": "service/queue", "restore_data_confirmed": True}
 

@@ -15,12 +15,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import history, storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.contents import contents_of, digest_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import contents_of, digest_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import backup_data
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import NODES, app, data_play, stored, swarm_of
 

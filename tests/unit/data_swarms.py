@@ -13,7 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import service_data
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Copy,
     Point,
     PointArchive,
@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import
     PointService,
     Use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task

@@ -13,7 +13,7 @@ import subprocess
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
 
 RELEASED = Path(__file__).with_name("fixtures") / "released"
 

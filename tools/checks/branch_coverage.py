@@ -28,9 +28,9 @@ DESTRUCTIVE = (
     "module_utils/archive/retention.py",
     "module_utils/host/daemon.py",
     "module_utils/state/directory.py",
-    "plugin_utils/data/directory.py",
-    "plugin_utils/data/pruning.py",
-    "plugin_utils/data/retention.py",
+    "plugin_utils/data/access/directory.py",
+    "plugin_utils/data/removal/pruning.py",
+    "plugin_utils/data/removal/retention.py",
 )
 #: For each part, its paths and its floor in percent. That is a little below what is reached, as random tests vary.
 PARTS = {"all code": (("",), 94.0), "destructive code": (DESTRUCTIVE, 91.5)}

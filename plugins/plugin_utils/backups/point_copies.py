@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import password_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import COPIES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import COPIES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import CopiedPoints, CopyOutcome, Place
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Ledger, Point, Review
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Ledger, Point, Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
 
 
 @dataclasses.dataclass(frozen=True)

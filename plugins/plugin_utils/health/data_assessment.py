@@ -9,12 +9,12 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Comparison, ledger_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import Comparison, ledger_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem, SwarmData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import play_for
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem, SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import play_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import with_findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import data_backups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding

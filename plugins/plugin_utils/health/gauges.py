@@ -8,8 +8,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import ANONYMOUS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import ANONYMOUS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import SEVERITIES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmStats
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (

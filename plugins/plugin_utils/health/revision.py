@@ -11,9 +11,9 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_causes import MISSING_IMAGE
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import is_image_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import is_image_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.backups import check_age
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.selection import Selection
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import ANONYMOUS, DataItem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import ANONYMOUS, DataItem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
     LastBackup,
     LastVerification,

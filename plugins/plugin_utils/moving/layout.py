@@ -23,8 +23,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_tasks
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import without_readable
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.services import Service
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 
 ATTEMPTED = "move data"
 

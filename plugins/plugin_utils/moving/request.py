@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names
     suggestion,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import find_node
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import ATTEMPTED
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_data import MoveDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan

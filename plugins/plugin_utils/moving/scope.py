@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, Move
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import ANONYMOUS, SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import ANONYMOUS, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import (
     Group,
     groups_on,

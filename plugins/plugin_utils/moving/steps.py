@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_tasks import may_have_written_to_target
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Layout
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import api_host

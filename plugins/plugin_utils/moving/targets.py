@@ -29,7 +29,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import IN_MAINTENANCE
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import Group
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Slot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.pins import pinned, without_pins

@@ -10,8 +10,11 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchive
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import size_text
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import LastVerification, PointOverview
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
+    LastVerification,
+    PointOverview,
+)
 
 Backup = t.TypeVar("Backup", StoredArchive, PointOverview)
 _MOST_CONTENT = 8

@@ -12,7 +12,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come, moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 
 _PREFIX = "quorate_swarm_"
 

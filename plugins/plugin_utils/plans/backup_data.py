@@ -23,17 +23,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.point_copies import CopyStats, report_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import password_line, unlock_key_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import SwarmFacts, facts_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.damage import SEE_REPORT
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import (
-    Point,
-    size_text,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.new_point import NewPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.node_steps import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.node_steps import (
     NodeStep,
     copy_line,
     node_steps,
     plan_lines,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import suspect_warnings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Point,
+    size_text,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
     CopiedPoints,
@@ -41,10 +41,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
     StoredPoint,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.suspects import suspect_warnings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import point_directory
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_settings import HostSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import point_directory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import HostSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import SEE_REPORT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
     MetricsFile,
     data_run_metrics,

@@ -12,7 +12,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import Destination, copy_plan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import Overviews, RepositoryOverview
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
+    Overviews,
+    RepositoryOverview,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists import archive_lines, point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.list_backups import ListBackupsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome

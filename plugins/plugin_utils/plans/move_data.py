@@ -17,9 +17,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     ApplicationsPlan,
     add_application_check,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import point_id
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import point_id
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import overlap, this_run
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.course import (
     BACK,
     ENDING,

@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import names_directory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import names_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play

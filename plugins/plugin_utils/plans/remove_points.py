@@ -12,13 +12,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RemovedPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
     Overviews,
     PointOverview,
     RepositoryOverview,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RemovedPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_points import RemovePointsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play

@@ -19,11 +19,15 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, Entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan, DataRestored, chosen_point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import (
+    DataPlan,
+    DataRestored,
+    chosen_point,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.replay import ReplayOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play

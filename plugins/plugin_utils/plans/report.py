@@ -12,8 +12,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import abrid
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryEvent, HistoryResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.overview import Overviews, RepositoryOverview
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
+    Overviews,
+    RepositoryOverview,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import created_at
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
     DataHealth,

@@ -29,14 +29,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     ApplicationsPlan,
     add_application_check,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.commands import needs_service_environment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import (
     DataPlan,
     DataRestored,
     chosen_point,
     data_problems,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.queries import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names

@@ -24,27 +24,31 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     add_application_check,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import restoring
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.choice_lines import point_lines
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.image_restore import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_restore import (
     ImageRestore,
     current_image,
     parse_request,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.kept_choice import KeptChoice, kept_points
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.live_restore import ATTEMPTED, LiveRestore, ServiceStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, SavedImage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps, Target
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import SwarmData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.unfinished_restore import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import KeptChoice, kept_points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import (
+    ATTEMPTED,
+    LiveRestore,
+    ServiceStep,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps, Target
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.unfinished_restore import (
     UnfinishedRestores,
     places_to_search,
     stopped_services,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_data import RestoreDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play

@@ -12,13 +12,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import Excludes
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.volume_paths import relative_paths
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_files import Extracted, StoredFile, StoredFiles
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.choice_lines import point_lines
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.copy_choice import CopyChoice
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.extracting import ExtractStep, extract_step
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Copy, Point, size_text
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.path_index import PathIndex
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.extracting import ExtractStep, extract_step
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_files import RestoreFilesOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play

@@ -19,11 +19,17 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
     DrillResult,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import verifying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
+    VerificationRecord,
+    Verified,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints, ReadPart
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.trials import VerifySteps
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import VerificationRecord, Verified
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verifying import CopyVerdict, PointVerification
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import verifying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.trials import VerifySteps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.verifying import (
+    CopyVerdict,
+    PointVerification,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
     MetricsFile,
     VerifiedArchive,

@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back i
     SwarmObject,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import FINISH_RESTORE, Expected
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, quorate_swarms

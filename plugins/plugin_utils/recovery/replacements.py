@@ -10,9 +10,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Point, PointNode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, PointNode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 

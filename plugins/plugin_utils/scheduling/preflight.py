@@ -20,13 +20,13 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     COPIES,
     copies_of,
     main_repository,
     repository_in_use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, POINTS, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, POINTS, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of, escrow_variables
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode

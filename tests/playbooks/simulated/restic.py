@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data import repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import repository
 
 
 class Restic:

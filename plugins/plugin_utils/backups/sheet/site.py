@@ -19,9 +19,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.inventory_text import Template
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.relay import can_relay
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repositories import COPIES, copies_of, main_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import MAIN, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import can_relay
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+    COPIES,
+    copies_of,
+    main_repository,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import is_execution_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import DECLARATIONS, Settings
 

@@ -12,10 +12,10 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.ledger import Gap
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Flaw
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import Gap
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.swarm_data import DataItem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, VolumeHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings

@@ -37,7 +37,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import exclusions
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.unstarted_label import UNSTARTED
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import send_back_command
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.kept_choice import IMAGE_ONLY, recorded_choice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import IMAGE_ONLY, recorded_choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
 

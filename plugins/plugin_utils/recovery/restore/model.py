@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import (
     DataPlan,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions

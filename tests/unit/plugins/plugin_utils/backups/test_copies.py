@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import copies as module
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 

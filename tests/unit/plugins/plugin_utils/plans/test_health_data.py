@@ -10,9 +10,9 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import Flaw, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification_record import Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health, report
 from ansible_collections.quorate.swarm.tests.unit.hosts import fleet, play

@@ -11,10 +11,10 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.evidence import choose_each
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.manifest import SavedImage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, ChosenPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.evidence import choose_each
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import verify_backup
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, play
 from ansible_collections.quorate.swarm.tests.unit.pasted_examples import example

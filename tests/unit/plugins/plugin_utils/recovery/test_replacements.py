@@ -9,8 +9,8 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.lost_swarm import DataPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restoring import HostSteps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import replacements
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import fresh, point_of

@@ -1,0 +1,93 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Translate the address and the credentials of a restic backend for rclone."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+import subprocess
+import typing as t
+import urllib.parse
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import without_rclone_settings
+
+#: The remote backends that can be translated.
+BACKENDS = ("s3", "sftp", "rclone")
+_REMOTE = "backend"
+
+
+@dataclasses.dataclass(frozen=True, repr=False)
+class Remote:
+    """The credentials are only in the environment."""
+
+    path: str
+    environment: dict[str, str]
+
+
+def remote_of(repository: Repository, name: str) -> Remote:
+    """An entry at the top of a repository in one of BACKENDS. Raises Refused."""
+    place, environment = repository.address(name).partition(":")[2], repository.controller_environment
+    if repository.backend == "rclone":
+        return Remote(place, environment)
+    path, settings = _s3_remote(place, environment) if repository.backend == "s3" else _sftp_remote(place)
+    variables = {f"RCLONE_CONFIG_{_REMOTE}_{key}".upper(): value for key, value in settings.items()}
+    environment.pop("AWS_CA_BUNDLE", None)  # restic ignores it, and rclone 1.60 does not start with it
+    if authority := environment.get("RESTIC_CACERT"):
+        variables["RCLONE_CA_CERT"] = authority
+    return Remote(f"{_REMOTE}:{path}", {**without_rclone_settings(environment), **variables})
+
+
+def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[str, str]]:
+    """The path and the settings for rclone. Both programs read the credentials from the variables AWS_*."""
+    url = urllib.parse.urlsplit(place if re.match("https?://", place) else f"https://{place.lstrip('/')}")
+    settings = {"type": "s3", "env_auth": "true", "no_check_bucket": "true"}
+    if url.netloc == "s3.amazonaws.com":  # rclone finds the region of the bucket only without an endpoint
+        settings["provider"] = "AWS"
+    else:
+        settings.update(provider="Other", endpoint=f"{url.scheme}://{url.netloc}")
+    named = re.fullmatch(r"s3[.-]([a-z0-9-]+)\.amazonaws\.com", url.netloc)
+    if region := environment.get("AWS_DEFAULT_REGION") or (named[1] if named else ""):
+        settings["region"] = region
+    return url.path.lstrip("/"), settings
+
+
+def _sftp_remote(place: str) -> tuple[str, dict[str, str]]:
+    """The path and the settings for rclone. restic runs ssh, so its configuration says how to log in."""
+    if place.startswith("//"):
+        url = urllib.parse.urlsplit(place)
+        user, host, path = url.username, url.hostname or "", url.path[1:]
+        options = [f"-p{url.port}"] if url.port else []
+    else:
+        login, dummy, path = place.partition(":")
+        (user, dummy, host), options = login.rpartition("@"), []
+    options += [f"-l{user}"] if user else []
+    config = _ssh_configuration([*options, "--", host])
+    settings = {"type": "sftp", "host": config["hostname"][0], "port": config["port"][0], "user": config["user"][0]}
+    settings.update(shell_type="none", disable_hashcheck="true")
+    settings["ssh"] = " ".join(["ssh", *options, host])  # rclone 1.64 runs this. Older ones need the other settings
+    keys = _existing(config.get("identityfile", ()))
+    if keys and not os.environ.get("SSH_AUTH_SOCK"):
+        settings["key_file"] = keys[0]
+    if known_hosts := _existing(" ".join(config.get("userknownhostsfile", ())).split()):
+        settings["known_hosts_file"] = known_hosts[0]
+    return path, settings
+
+
+def _ssh_configuration(arguments: t.Sequence[str]) -> dict[str, list[str]]:
+    done = subprocess.run(["ssh", "-G", *arguments], capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise Refused("read the configuration of ssh", done.stderr.strip(), "Correct the address of the repository")
+    config: dict[str, list[str]] = {}
+    for line in done.stdout.splitlines():
+        name, dummy, value = line.partition(" ")
+        config.setdefault(name, []).append(value)
+    return config
+
+
+def _existing(paths: t.Iterable[str]) -> list[str]:
+    return [path for path in map(os.path.expanduser, paths) if os.path.isfile(path)]

@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Serve the volumes of a repository read-only on the controller's loopback, for a reader that must not get its credentials.
+
+rclone presents other backends as a REST server. It has no read-only mode, so the reader never gets its password.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import secrets
+import typing as t
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import rclone_remote, rest_relay
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import without_damaged_index
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import Server, address_of, serving
+
+
+def can_relay(repository: Repository) -> bool:
+    return repository.backend in ("local", "rest", *rclone_remote.BACKENDS)
+
+
+def relay_refusal(repository: Repository) -> Refused:
+    remedy = f"Address {repository.variable} as rclone:REMOTE:PATH"
+    if repository.is_copy:
+        remedy += ", or give it read-only credentials for the nodes as node_environment"
+    return Refused(f"relay {repository.label}", f"the controller cannot relay the backend {repository.backend}", remedy)
+
+
+@contextlib.contextmanager
+def relaying(repository: Repository, password: str) -> t.Iterator[Server]:
+    """Raises SwarmError and OSError."""
+    if not can_relay(repository):
+        raise relay_refusal(repository)
+    with contextlib.ExitStack() as stack:
+        rclone, address, environment = None, repository.address(VOLUMES), repository.controller_environment
+        if repository.backend != "rest":
+            own_password = secrets.token_hex(16)
+            rclone = _start_rclone(stack, repository, own_password)
+            address, environment = address_of(rclone.port, own_password), {}
+        relay = stack.enter_context(rest_relay.serving(address, password, environment))
+        yield relay
+        if rclone and rclone.last_error:
+            relay.last_error = rclone.last_error
+
+
+def _start_rclone(stack: contextlib.ExitStack, repository: Repository, password: str) -> Server:
+    if repository.local_path:
+        path = stack.enter_context(without_damaged_index(Path(repository.local_path, VOLUMES)))
+        return stack.enter_context(serving(path, password))
+    remote = rclone_remote.remote_of(repository, VOLUMES)
+    return stack.enter_context(serving(remote.path, password, remote.environment))

@@ -1,0 +1,84 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The repositories of a site: swarm_data_repository, its copies, and the one that a run reads."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import is_execution_environment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+
+COPIES, USE_COPY = "swarm_data_copies", "swarm_data_use_copy"
+
+
+@dataclasses.dataclass(frozen=True)
+class ConfiguredCopy:
+    """An entry of swarm_data_copies. One that is invalid does not keep the others from being used."""
+
+    number: int  #: from 1
+    parsed: Repository | SwarmError
+
+    @property
+    def label(self) -> str:
+        return self.parsed.label if isinstance(self.parsed, Repository) else f"entry {self.number} of {COPIES}"
+
+    @property
+    def repository(self) -> Repository:
+        """Raises the error of an invalid entry."""
+        if isinstance(self.parsed, SwarmError):
+            raise self.parsed
+        return self.parsed
+
+
+def copies_of(entries: t.Iterable[t.Any], main: Repository | None = None) -> list[ConfiguredCopy]:
+    """Parse swarm_data_copies. Two entries with one place would apply their rules to each other's points."""
+    copies = []
+    taken = dict.fromkeys(_identities(main), main.variable) if main else {}
+    for number, entry in enumerate(entries, 1):
+        variable = f"entry {number} of {COPIES}"
+        try:
+            repository = Repository.parse(entry, variable)
+            for key in _identities(repository):
+                if taken.setdefault(key, variable) != variable:
+                    cause = f"it has the place or the name of {taken[key]}"
+                    raise Refused(f"use {variable}", cause, "Give each copy its own")
+            copies.append(ConfiguredCopy(number, repository))
+        except SwarmError as error:
+            copies.append(ConfiguredCopy(number, error))
+    return copies
+
+
+def _identities(repository: Repository) -> set[str]:
+    path = repository.local_path
+    place = os.path.realpath(path) if path else re.sub(r"://[^/]*@", "://", repository.location).rstrip("/")
+    return {place, repository.name} - {""}
+
+
+def main_repository(settings: Settings) -> Repository:
+    """The one that backups write. Raises Refused."""
+    if not settings.get(MAIN) and is_execution_environment(settings):
+        remedy = "Set it to a dictionary with repository, such as s3:HOST/BUCKET, and password"
+        raise Refused(f"use {MAIN}", "it is not set", remedy)
+    return Repository.parse(settings.get(MAIN))
+
+
+def repository_in_use(settings: Settings) -> Repository:
+    """The copy that swarm_data_use_copy names, or else the main repository. Raises Refused."""
+    wanted = str(settings.get(USE_COPY) or "").strip()
+    if not wanted:
+        return main_repository(settings)
+    copies = copies_of(settings.get(COPIES))
+    for names in ([each.label for each in copies], [str(each.number) for each in copies]):
+        if wanted in names:
+            return copies[names.index(wanted)].repository
+    known = ", ".join(f"{each.number} ({each.label})" for each in copies)
+    invalid = " ".join(str(each.parsed) for each in copies if isinstance(each.parsed, SwarmError))
+    remedy = f"Use the number or the name of one of: {known}. {invalid}".strip(". ") if copies else f"Set {COPIES}"
+    raise Refused(f"use {USE_COPY}", f"{COPIES} has no such entry", remedy)

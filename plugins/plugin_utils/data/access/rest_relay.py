@@ -1,0 +1,113 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Pass the reading requests of restic's REST protocol on to a server, with the credentials of the controller."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import hmac
+import http.client
+import http.server
+import re
+import shutil
+import ssl
+import threading
+import typing as t
+import urllib.error
+import urllib.parse
+import urllib.request
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import USER, Server
+
+#: The paths of one repository. No other is passed on, so that a reader cannot reach the one beside it.
+_PATH = re.compile(r"/(config|(data|index|keys|locks|snapshots)/([0-9a-f]{64})?)")
+_REQUEST_HEADERS = ("Accept", "Range")
+_RESPONSE_HEADERS = ("Content-Length", "Content-Range", "Content-Type")
+#: Seconds for which the server may be silent.
+_TIMEOUT = 120
+
+
+@contextlib.contextmanager
+def serving(address: str, password: str, environment: t.Mapping[str, str]) -> t.Iterator[Server]:
+    """Relay the repository at rest:URL. `environment` has the variables with which restic would reach it."""
+    with _Relay(address.removeprefix("rest:"), password, environment) as relay:
+        thread = threading.Thread(target=relay.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
+        thread.start()
+        try:
+            yield relay.status
+        finally:
+            relay.shutdown()
+            thread.join()
+
+
+def _basic(user: str, password: str) -> str:
+    return f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}"
+
+
+class _Relay(http.server.ThreadingHTTPServer):
+    request_queue_size = 64  # restic opens several connections at once
+
+    def __init__(self, url: str, password: str, environment: t.Mapping[str, str]) -> None:
+        parts = urllib.parse.urlsplit(url)
+        self.url = f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.rstrip('/')}"
+        if parts.username:
+            login = urllib.parse.unquote(parts.username), urllib.parse.unquote(parts.password or "")
+        else:
+            login = environment.get("RESTIC_REST_USERNAME", ""), environment.get("RESTIC_REST_PASSWORD", "")
+        self.login = _basic(*login) if any(login) else ""
+        self.expected = _basic(USER, password)
+        tls = ssl.create_default_context(cafile=environment.get("RESTIC_CACERT") or environment.get("SSL_CERT_FILE"))
+        if certificate := environment.get("RESTIC_TLS_CLIENT_CERT"):
+            tls.load_cert_chain(certificate)
+        is_loopback = parts.hostname in ("127.0.0.1", "::1", "localhost")  # restic uses no proxy for these
+        proxy = urllib.request.ProxyHandler({} if is_loopback else None)
+        self.opener = urllib.request.build_opener(proxy, urllib.request.HTTPSHandler(context=tls))
+        super().__init__(("127.0.0.1", 0), _Handler)
+        self.status = Server(self.server_port)
+
+    def handle_error(self, request: t.Any, client_address: t.Any) -> None:
+        """restic repeats a request that has broken off, and reports it if that fails too."""
+
+
+class _Handler(http.server.BaseHTTPRequestHandler):
+    """It has no methods that write, so those are answered with 501."""
+
+    server: _Relay
+
+    def do_GET(self) -> None:
+        relay = self.server
+        if not hmac.compare_digest(self.headers.get("Authorization", "").encode(), relay.expected.encode()):
+            self.send_error(401)
+        elif not _PATH.fullmatch(self.path):
+            self.send_error(404)
+        else:
+            self._pass_on()
+
+    do_HEAD = do_GET
+
+    def _pass_on(self) -> None:
+        relay = self.server
+        headers = {name: self.headers[name] for name in _REQUEST_HEADERS if name in self.headers}
+        request = urllib.request.Request(relay.url + self.path, headers=headers, method=self.command)
+        if relay.login:
+            request.add_unredirected_header("Authorization", relay.login)
+        try:
+            answer = relay.opener.open(request, timeout=_TIMEOUT)
+        except urllib.error.HTTPError as error:
+            answer = error
+        except (OSError, http.client.HTTPException) as error:
+            relay.status.last_error = str(error)
+            self.send_error(502)
+            return
+        with answer:
+            self.send_response(answer.status)
+            for name in _RESPONSE_HEADERS:
+                if name in answer.headers:
+                    self.send_header(name, answer.headers[name])
+            self.end_headers()
+            shutil.copyfileobj(answer, self.wfile)
+
+    def log_message(self, *arguments: t.Any) -> None:
+        """Print nothing."""

@@ -1,0 +1,391 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare the data that a swarm has with what it should have, by its services' specs and its earlier points. Pure.
+
+Data is identified by its lineage (module_utils/data/lineage.py). A task that has run on some data has a claim on it. The
+claim is broken if that data is on no node. Whether a task runs on other data is decided by workloads/data_location.py, to
+which the claims are evidence. Either fails every backup that selects the data, until the task is back on it or the user gives
+it up.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import functools
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import OVERRIDES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.silent_nodes import SilentNodes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    KnownData,
+    Ledger,
+    Point,
+    Use,
+    lineage_id,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network_storage import (
+    NETWORK_LINEAGE,
+    network_lineage,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
+
+Key = t.Tuple[str, LocalData]
+
+
+def ledger_of(points: t.Iterable[Point]) -> Ledger:
+    """The ledger after these points of one swarm, newest first. It reads no further than to one that has a ledger."""
+    without, ledger = [], Ledger()
+    for point in points:
+        if point.ledger:
+            ledger = point.ledger
+            break
+        without.append(point)
+    known, images = {each.lineage: each for each in ledger.data}, set(ledger.images)
+    for point in reversed(without):
+        images.update(name for image in point.images for name in image.services)
+        for copy in point.copies:
+            claims = [use for use in copy.uses if use.slots]
+            hostname = point.hostname(copy.node_id)
+            known[copy.lineage] = KnownData(
+                copy.lineage, copy.kind, copy.source, copy.node_id, hostname, claims, is_marked=False
+            )
+    return Ledger(list(known.values()), sorted(images), ledger.given_up, [] if without else ledger.bare_nodes)
+
+
+@dataclasses.dataclass(frozen=True)
+class Gap:
+    """Data that a service should have, and does not."""
+
+    service: Service
+    mount: Json
+    data: LocalData
+    what: str  #: a sentence without its end
+    lineage: str = ""  #: empty if no point has that data
+    slots: tuple[int, ...] = ()
+    home: str = ""  #: the ID of the node with the data, if a task has left it
+
+    @property
+    def key(self) -> str:
+        return f"{self.service.name}:{self.mount['Source']}"
+
+    def __str__(self) -> str:
+        name = f"service/{self.service.name}"
+        if self.home:
+            remedy = "Send it back with quorate.swarm.bring_nodes_back"
+        elif self.lineage.startswith(NETWORK_LINEAGE):
+            remedy = "Mount that network storage again"
+        elif self.lineage:
+            remedy = f"Restore it with quorate.swarm.restore_data -e restore_data={name}"
+        else:
+            remedy = "Start it on its data"
+        return f"{self.what}. {remedy}, or give the data up with -e backup_data_give_up={name}."
+
+
+class Comparison:
+    """One swarm, compared with its ledger.
+
+    Attributes:
+        lineages: That of each item. Data that is new starts one.
+        failures: The selected data that is missing.
+        lost: The selected data that a point has, and that is on no node.
+        notes: What has been given up, or has vanished, since the ledger was written.
+    """
+
+    def __init__(self, selection: Selection, ledger: Ledger, give_up: t.Sequence[Selector], point_id: str) -> None:
+        self._selection, self._swarm, self._ledger = selection, selection.swarm, ledger
+        self._known = {each.lineage: each for each in ledger.data}
+        self._holders = self._find_holders()
+        inherited = {item.key: lineage for lineage, item in self._holders.items()}
+        self.lineages = {
+            each.key: inherited.get(each.key) or lineage_id(point_id, *each.key) for each in self._swarm.items
+        }
+        records = (each.lineage for each in self._swarm.items if each.lineage)
+        self._replaced = {lineage for record in records for lineage in record.replaced} - self._holders.keys()
+        self._located = self._swarm.locate(self._claimed_nodes())
+        left, self._suspected = self._left_data()
+        lost = [gap for known in ledger.data if known.lineage not in self._replaced for gap in self._lost(known)]
+        broken = [*lost, *left]
+        self._absent = list(self._absent_data())
+        reported = {gap.key for gap in broken}.union(ledger.given_up)
+        gaps = [*broken, *(gap for gap in self._absent if gap.key not in reported)]
+        self._open = [gap for gap in gaps if not _is_named(gap, give_up)]
+        self._given_up = [gap for gap in gaps if _is_named(gap, give_up)]
+        self._claimed = {gap.lineage for gap in self._open}
+        self.failures = list(dict.fromkeys(str(gap) for gap in self._open if self._is_selected(gap)))
+        self.lost = [gap for gap in lost if self._is_selected(gap) and not _is_named(gap, give_up)]
+        self.notes = [f"Given up: {gap.what}" for gap in self._given_up] + list(self._vanished())
+        self.notes += [
+            f"{gap.what}. If the task has the right data, add -e backup_data_give_up=service/{gap.service.name} once"
+            for gap in self._suspected
+            if self._is_selected(gap) and not _is_named(gap, give_up)
+        ]
+        self._silent = SilentNodes(selection, ledger)
+        self.failures += self._silent.failures
+        self.notes += self._silent.notes
+        self._given_up += [gap for gap in self._suspected if _is_named(gap, give_up)]
+        self._suspected = [gap for gap in self._suspected if not _is_named(gap, give_up)]
+
+    # -- which item is which data -----------------------------------------------------------------------------
+
+    def _find_holders(self) -> dict[str, DataItem]:
+        """The item of each lineage. A restore to another node leaves two, and the one in use continues it."""
+        unmarked = collections.defaultdict(list)
+        for known in self._known.values():
+            if not known.is_marked or known.node_id not in self._swarm.facts:
+                unmarked[known.data].append(known)
+        candidates = collections.defaultdict(list)
+        for item in self._swarm.items:
+            if item.remote:
+                lineage = network_lineage(item.data, item.remote)
+            else:
+                lineage = item.lineage.id if item.lineage else self._by_name(item, unmarked[item.data])
+            if lineage:
+                candidates[lineage].append(item)
+        return {lineage: self._heir(lineage, own) for lineage, own in candidates.items()}
+
+    def _heir(self, lineage: str, items: t.Sequence[DataItem]) -> DataItem:
+        last_node = self._known[lineage].node_id if lineage in self._known else ""
+        return max(
+            items,
+            key=lambda each: (
+                bool(each.remote) and not self._selection.why_skipped(each),
+                any(use.slots for use in each.uses),
+                each.lineage is not None,
+                each.node.id == last_node,
+            ),
+        )
+
+    def _by_name(self, item: DataItem, namesakes: t.Iterable[KnownData]) -> str:
+        """The lineage of an item whose record cannot exist yet, or cannot be read because its node is silent."""
+        present = (each for each in namesakes if not each.is_retired)
+        for known in sorted(present, key=lambda each: each.node_id != item.node.id):
+            is_namesake = Machine.of(item.node).match(Machine(hostname=known.hostname)) >= Match.HOSTNAME
+            has_rejoined = is_namesake and known.node_id not in self._swarm.facts
+            if known.node_id == item.node.id or (
+                not known.is_marked and (has_rejoined or self._was_moved(known, item))
+            ):
+                return known.lineage
+        return ""
+
+    def _was_moved(self, known: KnownData, item: DataItem) -> bool:
+        """Whether move_data has brought data here that had no record to take along."""
+        is_home = any(HOME + claim.service in item.node.labels for claim in known.claims)
+        return is_home and all(each.key != (known.node_id, known.data) for each in self._swarm.items)
+
+    def _may_exist(self, known: KnownData) -> bool:
+        is_unseen = known.node_id in self._swarm.nodes and known.node_id not in self._swarm.facts
+        return known.lineage in self._holders or known.lineage in self._swarm.recorded_lineages or is_unseen
+
+    # -- what is missing -----------------------------------------------------------------------------------------
+
+    def _lost(self, known: KnownData) -> t.Iterator[Gap]:
+        """The claims on data that is on no node. A slot that was scaled away has none."""
+        if self._may_exist(known):
+            return
+        is_network = known.lineage.startswith(NETWORK_LINEAGE)
+        if is_network and any(each.remote and each.data == known.data for each in self._swarm.items):
+            return  # the user has given it another server or export
+        for claim in known.claims:
+            service = self._swarm.services.get(claim.service)
+            mounts = [each for each in service.mounts if each["Source"] == claim.template] if service else []
+            if not service or not mounts:
+                continue
+            if not service.facts.replicas or any(each.slot in claim.slots for each in service.facts.replicas):
+                what = f"Service {service.name} has lost its {known.data}, which was on {known.hostname}"
+                yield Gap(service, mounts[0], known.data, what, known.lineage, tuple(claim.slots))
+
+    def _place_of(self, known: KnownData) -> Key:
+        holder = self._holders.get(known.lineage)
+        return holder.key if holder else (known.node_id, known.data)
+
+    def _claimed_nodes(self) -> Claims:
+        claims = {}
+        for known in self._known.values():
+            is_local = not known.lineage.startswith(NETWORK_LINEAGE)
+            if is_local and self._may_exist(known) and known.lineage not in self._replaced:
+                node_id, data = self._place_of(known)
+                claims.update({(claim.service, slot, data): node_id for claim in known.claims for slot in claim.slots})
+        return claims
+
+    def _left_data(self) -> tuple[list[Gap], list[Gap]]:
+        """The data whose task runs, or ran last, on another copy; and the data of which that is only suspected."""
+        lineages = {**{self._place_of(known): known.lineage for known in self._known.values()}, **self.lineages}
+        claims = self._claimed_nodes()
+        certain: list[Gap] = []
+        suspected: list[Gap] = []
+        for task in self._located:
+            service = self._swarm.services[task.service]
+            here = next((each.node_id for each in service.facts.replicas if each.slot == task.slot), "")
+            if not here or task.home in ("", here):
+                continue
+            home, hostname = self._swarm.nodes[task.home], self._swarm.workloads.hostname(here)
+            for mount in service.mounts:
+                data = service.data_of(mount, home, task.slot)
+                is_shared = any(service.mount_names(mount, data, home, slot) for slot in service.slots_on(home.id))
+                if data not in task.data or (is_shared and task.status is not Status.LEFT):
+                    continue
+                is_certain = task.is_certain or claims.get((task.service, task.slot, data)) == home.id
+                verb = "has left" if is_certain else "may have left"
+                what = f"Task {task.name} {verb} its {data} on {home.hostname}, and has other data on {hostname}"
+                gap = Gap(service, mount, data, what, lineages.get((home.id, data), ""), (task.slot,), home.id)
+                (certain if is_certain else suspected).append(gap)
+        return certain, suspected
+
+    def _absent_data(self) -> t.Iterator[Gap]:
+        """The mounts whose data should exist, and is on no node."""
+        items = collections.defaultdict(list)
+        for item in self._swarm.items:
+            for use in item.uses:
+                items[use.service, use.template].append(item)
+        for service in self._swarm.services.values():
+            for mount in service.mounts:
+                if mount["Type"] == "bind" and is_system_path(mount["Source"]):
+                    continue
+                for slot in self._slots_with_data(service, mount):
+                    own = items[service.name, mount["Source"]]
+                    if not any(service.mount_names(mount, each.data, each.node, slot) for each in own):
+                        yield self._absence(service, mount, slot)
+
+    def _slots_with_data(self, service: Service, mount: Json) -> t.Collection[int | None]:
+        """The slots for which a mount should have data, whatever the ledger says. None stands for any slot.
+
+        A volume is created with the first container, and may be pruned after a job. A path may be older than its service.
+        """
+        replicas, is_path = service.facts.replicas, mount["Type"] == "bind"
+        if replicas and not set(OVERRIDES).isdisjoint(service.spec["Labels"]):  # such as parked: it waits for its data
+            return {each.slot for each in replicas}
+        if is_path and not service.has_run:
+            return [] if self._is_ruled_out(service, mount) else [None]
+        if service.facts.activity.is_idle:
+            return []
+        return {each.slot for each in replicas if each.node_id}
+
+    def _is_ruled_out(self, service: Service, mount: Json) -> bool:
+        """Whether a bind mount that no node has reported cannot have any data of its service."""
+        if service.facts.activity is Activity.NEVER_STARTED:
+            return True
+        return all(
+            node.id in self._swarm.searched and "{{" not in service.data_of(mount, node, None).source
+            for node in self._swarm.eligible_nodes(service)
+            if node.state != "down"
+        )
+
+    def _absence(self, service: Service, mount: Json, slot: int | None) -> Gap:
+        data = service.data_of(mount, self._swarm.any_node, slot)
+        if data.kind == "volume":
+            return Gap(service, mount, data, f"The {data} of service {service.name} is on no node")
+        return Gap(service, mount, data, f"Service {service.name} has no task, so the node with its {data} is unknown")
+
+    def _is_selected(self, gap: Gap) -> bool:
+        return self._selection.selects_mount(gap.service, gap.mount, gap.data)
+
+    def _is_retired(self, known: KnownData) -> bool:
+        return not self._may_exist(known) and known.lineage not in self._claimed
+
+    def _vanished(self) -> t.Iterator[str]:
+        for known in self._known.values():
+            if self._is_retired(known) and not known.is_retired and known.lineage not in self._replaced:
+                yield f"The {known.data} of {known.hostname} no longer exists. Its newest copy stays in the repository"
+
+    # -- which copy is live --------------------------------------------------------------------------------------
+
+    def uses_of(self, item: DataItem) -> list[Use]:
+        """The uses of an item for its copy. A task that has left its data counts for that data, not for the new volume."""
+        uses = []
+        for use in item.uses:
+            slots = set(use.slots)
+            for gap in self._moves.get(f"{use.service}:{use.template}", ()):
+                slots = slots.union(gap.slots) if (gap.home, gap.data) == item.key else slots.difference(gap.slots)
+            uses.append(dataclasses.replace(use, slots=sorted(slots)))
+        return uses
+
+    @functools.cached_property
+    def _moves(self) -> dict[str, list[Gap]]:
+        found = collections.defaultdict(list)
+        for gap in self._open:
+            if gap.home:
+                found[gap.key].append(gap)
+        return found
+
+    @functools.cached_property
+    def _blocked(self) -> set[tuple[str, int]]:
+        """The mounts and slots that get no claim on the data that they have now."""
+        return {(gap.key, slot) for gap in (*self._open, *self._suspected) for slot in gap.slots}
+
+    @functools.cached_property
+    def _taken_over(self) -> dict[tuple[str, int], DataItem]:
+        """By mount and slot, the item that a task has rightly."""
+        return {
+            (f"{use.service}:{use.template}", slot): item
+            for item in self._swarm.items
+            for use in item.uses
+            for slot in use.slots
+            if slot and (f"{use.service}:{use.template}", slot) not in self._blocked
+        }
+
+    @functools.cached_property
+    def chosen(self) -> set[Key]:
+        """The items that replace other data of their tasks. Their nodes record that for the runs that have no ledger."""
+        changed = {(gap.key, slot) for gap in self._given_up for slot in gap.slots}
+        for known in self._known.values():
+            for claim in known.claims:
+                changed.update((f"{claim.service}:{claim.template}", slot) for slot in self._moved_on(known, claim))
+        return {self._taken_over[each].key for each in changed if each in self._taken_over}
+
+    def _moved_on(self, known: KnownData, claim: Use) -> list[int]:
+        """The slots of a claim that have rightly taken other data."""
+        by_slot = {slot: self._taken_over.get((f"{claim.service}:{claim.template}", slot)) for slot in claim.slots}
+        return [slot for slot, each in by_slot.items() if each and self.lineages[each.key] != known.lineage]
+
+    # -- the next ledger -----------------------------------------------------------------------------------------
+
+    def next_ledger(self, stored: t.Collection[Key], images: t.Iterable[str]) -> Ledger:
+        """The ledger of a point with copies of these items, and the images of these services."""
+        entries = {key: self._carried(known) for key, known in self._known.items()}
+        for item in self._swarm.items:
+            lineage, is_stored = self.lineages[item.key], item.key in stored
+            before = entries.get(lineage)
+            if before or is_stored:
+                claims = self._claims(item, before.claims if before else [])
+                is_marked = is_stored or item.lineage is not None or bool(before and before.is_marked)
+                node, data = item.node, item.data
+                entries[lineage] = KnownData(lineage, data.kind, data.source, node.id, node.hostname, claims, is_marked)
+        given_up = {gap.key for gap in self._given_up}.union(self._ledger.given_up) & {gap.key for gap in self._absent}
+        saved = {*self._ledger.images, *images} & self._swarm.services.keys()
+        return Ledger(list(entries.values()), sorted(saved), sorted(given_up), self._silent.bare)
+
+    def _carried(self, known: KnownData) -> KnownData:
+        if self._is_retired(known):
+            return dataclasses.replace(known, claims=[], is_retired=True)
+        dropped = {gap.service.name for gap in self._given_up if gap.lineage == known.lineage}
+        claims = []
+        for claim in known.claims:
+            slots = sorted(set(claim.slots).difference(self._moved_on(known, claim)))
+            if slots and claim.service not in dropped:
+                claims.append(dataclasses.replace(claim, slots=slots))
+        return dataclasses.replace(known, claims=claims, is_retired=False)
+
+    def _claims(self, item: DataItem, before: t.Iterable[Use]) -> list[Use]:
+        """A task gets no claim on its new data while its old one is broken. A stopped service keeps its claims."""
+        claims = {(use.service, use.template): use for use in before}
+        for use, counted in zip(item.uses, self.uses_of(item)):
+            key = f"{use.service}:{use.template}"
+            slots = [slot for slot in counted.slots if slot not in use.slots or (key, slot) not in self._blocked]
+            if slots:
+                claims[use.service, use.template] = dataclasses.replace(use, slots=slots)
+        return list(claims.values())
+
+
+def _is_named(gap: Gap, selectors: t.Iterable[Selector]) -> bool:
+    return any(each.selects_service(gap.service.names) or each.names_data(gap.data) for each in selectors)

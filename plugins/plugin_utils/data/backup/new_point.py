@@ -1,0 +1,193 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Assemble the manifest of a recovery point from what was selected and what the hosts report. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import posixpath
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import Comparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import Suspects
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    BindSource,
+    Copy,
+    Declarations,
+    Ledger,
+    Point,
+    PointArchive,
+    PointNode,
+    PointService,
+    Review,
+    SavedImage,
+    point_id,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import recorded_service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.images import wanted_images
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import play_for
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup_data import BackupDataOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
+
+#: How Ansible reports a module that ended without a result, before and since ansible-core 2.19.
+_NO_RESULT = ("MODULE FAILURE", "Module result deserialization failed")
+
+
+class NewPoint:
+    """The recovery point that a run of backup_data makes of one swarm.
+
+    A node's result counts only for what that node was asked to store.
+    """
+
+    def __init__(self, play: Play, swarm: Swarm, created: str) -> None:
+        self._play, self._created, self.id = play, created, point_id(created)
+        self.manager, self.cluster_id = str(swarm.host), swarm.cluster_id
+        own, self._conflicts = play_for(play, swarm)
+        self.shared, self._swarm = own.shared, SwarmData(own, swarm)
+        self.selection = Selection(self._swarm, self.shared)
+        self.images = wanted_images(self.selection, Selector.parse(self.shared.swarm_data_images, "swarm_data_images"))
+
+    @functools.cached_property
+    def comparison(self) -> Comparison:
+        """With the swarm's ledger, once the repository is open."""
+        ledger = self._opened.ledgers[self.cluster_id] if self._opened else Ledger()
+        return Comparison(self.selection, ledger, self._give_up, self.id)
+
+    @functools.cached_property
+    def _opened(self) -> OpenedRepository | None:
+        return self._play.outcome("opened", OpenedRepository, self.manager).value
+
+    @property
+    def _give_up(self) -> list[Selector]:
+        return Selector.parse(self._play.options_for(BackupDataOptions).give_up, "backup_data_give_up")
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether nothing is selected, not even data that is missing."""
+        failures = self.selection.failures or self.selection.doubtful_nodes or self.images.failures or self._conflicts
+        return not (self.busy_nodes or failures or self.selection.has_selected_mounts)
+
+    @property
+    def busy_nodes(self) -> list[str]:
+        """The IDs of the nodes that have something to store."""
+        return [each for each in self._swarm.facts if each in self.selection.groups or self.images_from(each)]
+
+    def images_from(self, node_id: str) -> list[str]:
+        return [image.id for image in self.images.images.values() if image.node_ids[0] == node_id]
+
+    @functools.cached_property
+    def results(self) -> dict[str, DataBackupResult]:
+        """What each busy node has stored, even if it failed afterwards."""
+        outcomes = {each: self._play.outcome("saved", object, self._swarm.hosts[each]) for each in self.busy_nodes}
+        return {node_id: outcome.read_as(DataBackupResult) for node_id, outcome in outcomes.items()}
+
+    def manifest(self) -> Point:
+        archive, archive_failures = self._archive()
+        copies, images = list(self._copies()), list(self._saved_images())
+        used = {use.service for copy in copies for use in copy.uses}.union(*(image.services for image in images))
+        nodes = (node for node in self._swarm.nodes.values() if node.id in self._swarm.hosts or node.state == "ready")
+        point = Point(
+            id=self.id,
+            created=self._created,
+            cluster_id=self.cluster_id,
+            archive=archive,
+            nodes=[PointNode(node.id, node.hostname, self._swarm.hosts.get(node.id, "")) for node in nodes],
+            services={name: self._service(name) for name in sorted(used)},
+            copies=copies,
+            images=images,
+            skipped=[*self.selection.skipped, *self.images.skipped],
+            failures=[
+                *archive_failures,
+                *self._conflicts,
+                *self.selection.failures,
+                *self.comparison.failures,
+                *self.images.failures,
+                *self._node_failures(copies, images),
+            ],
+            ledger=self.comparison.next_ledger(
+                {(copy.node_id, copy.data) for copy in copies},
+                self.images.selected.intersection(name for image in images for name in image.services),
+            ),
+            bind_sources=list(dict.fromkeys(self._bind_sources())),
+            declarations=Declarations(
+                self.shared.swarm_disposable_volumes,
+                self.shared.swarm_shared_volumes,
+                self.shared.swarm_accepted_findings,
+            ),
+        )
+        review = self._opened.reviews.get(self.cluster_id, Review()) if self._opened else Review()
+        return Suspects(self.selection, self.comparison, review).marked(point, self._give_up)
+
+    def _archive(self) -> tuple[PointArchive | None, list[str]]:
+        made = self._play.outcome("archived", BackupResult, self.manager)
+        fetched = self._play.outcome("fetched", FetchedArchive, self.manager)
+        if made.value is None or fetched.value is None:
+            return None, [f"{self.manager}: {made.cause or fetched.cause or 'the raft archive was not made'}."]
+        if (made.value.checksum or "") != fetched.value.checksum:
+            return None, [f"{self.manager}: the raft archive changed before it was fetched."]
+        name = posixpath.basename(made.value.archive)
+        return PointArchive(name, fetched.value.checksum, self._swarm.swarm.view.node_id), []
+
+    def _copies(self) -> t.Iterator[Copy]:
+        stored = {(key, each.kind, each.source): each for key, result in self.results.items() for each in result.stored}
+        groups = {
+            (node_id, data): number
+            for node_id, own in self.selection.groups.items()
+            for number, group in enumerate(own, 1)
+            for data in group.data
+        }
+        for item in self.selection.wanted:
+            if found := stored.get((item.node.id, item.data.kind, item.data.source)):
+                lineage = self.comparison.lineages[item.key]
+                yield Copy(
+                    **vars(found),
+                    node_id=item.node.id,
+                    uses=self.comparison.uses_of(item),
+                    lineage=lineage,
+                    path=item.path,
+                    is_proven=True,
+                    is_network=item.is_network,
+                    excludes=self.selection.excludes[item.key],
+                    group=groups[item.key],
+                )
+
+    def _bind_sources(self) -> t.Iterator[BindSource]:
+        for name, service in self._swarm.services.items():
+            for mount in (each for each in service.mounts if each["Type"] == "bind"):
+                for replica in (each for each in service.facts.replicas if each.node_id):
+                    values = {} if service.is_global else {"Task.Slot": str(replica.slot)}
+                    yield BindSource(replica.node_id, rendered(service.source_of(mount), values), name)
+
+    def _saved_images(self) -> t.Iterator[SavedImage]:
+        for image in self.images.images.values():
+            if found := next((each for each in self.results[image.node_ids[0]].images if each.id == image.id), None):
+                yield dataclasses.replace(image, snapshot=found.snapshot, size=found.size)
+
+    def _node_failures(self, copies: t.Sequence[Copy], images: t.Sequence[SavedImage]) -> t.Iterator[str]:
+        for node_id in self.busy_nodes:
+            host = self._swarm.hosts[node_id]
+            stored = {copy.data for copy in copies if copy.node_id == node_id}
+            wanted = (data for group in self.selection.groups.get(node_id, ()) for data in group.data)
+            missing = [str(data) for data in wanted if data not in stored]
+            settled = {*(image.id for image in images), *self.results[node_id].unsavable_images}
+            missing += [f"image {each[:19]}" for each in self.images_from(node_id) if each not in settled]
+            cause = self._play.outcome("saved", object, host).cause
+            if cause.startswith(_NO_RESULT):
+                cause = f"its module was killed or has crashed ({cause}). See the journal of {host}, and run again"
+            if cause or (missing and not self._play.check):
+                lacking = f"{', '.join(missing)} of {host} is missing" if missing else host
+                yield f"{lacking}: {cause or 'the host did not answer'}."
+
+    def _service(self, name: str) -> PointService:
+        return recorded_service(self._swarm.services[name].facts, self.selection.settings[name])

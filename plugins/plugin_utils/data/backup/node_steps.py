@@ -1,0 +1,115 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The work of each node for a new recovery point: as options of swarm_data_backup, and in words. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Copy,
+    Point,
+    excluding,
+    size_text,
+    tags_of,
+)
+
+_METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
+
+
+@dataclasses.dataclass(frozen=True)
+class DataStep:
+    kind: str
+    source: str
+    lineage: str
+    chosen: bool
+    excludes: list[str]
+    network: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class GroupStep:
+    method: str
+    data: list[DataStep]
+    task: str
+    dump: str
+    targets: list[str]
+    fallback: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class NodeStep:
+    """The options of swarm_data_backup on one host."""
+
+    tags: list[str]
+    groups: list[GroupStep]
+    images: list[str]
+    private_paths: list[str]
+    optional_images: list[str]
+
+
+def node_steps(point: NewPoint) -> dict[str, NodeStep]:
+    """By host."""
+    swarm, steps = point.selection.swarm, {}
+    tags = [DATA_TAG, SEALING_TAG, *tags_of(point.cluster_id, point.id)]
+    for node_id in point.busy_nodes:
+        host, groups = swarm.hosts[node_id], list(_group_steps(point, node_id))
+        images = point.images_from(node_id)
+        optional = [each for each in images if point.images.selected.isdisjoint(point.images.images[each].services)]
+        steps[host] = NodeStep(tags, groups, images, swarm.archive_directories(host), optional)
+    return steps
+
+
+def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
+    for group in point.selection.groups.get(node_id, ()):
+        data = [_data_step(point, node_id, each) for each in group.data]
+        yield GroupStep(group.method, data, group.task, group.dump, group.targets, group.fallback)
+
+
+def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
+    key = node_id, data
+    is_network = bool(point.selection.swarm.remote_of(*key))
+    return DataStep(
+        kind=data.kind,
+        source=data.source,
+        lineage="" if is_network else point.comparison.lineages[key],
+        chosen=key in point.comparison.chosen,
+        excludes=point.selection.excludes[key],
+        network=is_network,
+    )
+
+
+def plan_lines(point: NewPoint) -> t.Iterator[str]:
+    hosts = point.selection.swarm.hosts
+    for node_id in point.busy_nodes:
+        for group in point.selection.groups.get(node_id, []):
+            yield f"{hosts[node_id]}: will back up {', '.join(map(str, group.data))} ({_METHODS[group.method]})"
+            for data in group.data:
+                if patterns := point.selection.excludes[node_id, data]:
+                    yield f"{hosts[node_id]}: will exclude {', '.join(patterns)} from {data}"
+    for host, paths in point.selection.searches.items():
+        yield f"{host}: will look for {', '.join(paths)}, and back up what it finds"
+    for image in point.images.images.values():
+        yield f"{hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
+        if image.limitation:
+            yield f"WARNING: {image.limitation}"
+
+
+def copy_line(point: Point, copy: Copy) -> str:
+    line = f"{point.describe(copy)}: {size_text(copy.size)}, {_METHODS[copy.method]}{excluding(copy.excludes)}"
+    if copy.is_network:
+        line += "; network storage, read once for all nodes"
+        if copy.method == "pause":
+            line += ". Only the writers on that node were paused"
+    if point.is_of_earlier_run(copy):
+        line += "; from an earlier run"
+    elif point.is_stale(copy):
+        line += "; STALE: it is not the current data of any task"
+    if copy.suspect:
+        line += f"; SUSPECT: {copy.suspect}"
+    return line

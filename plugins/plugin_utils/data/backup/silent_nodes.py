@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide whether a node that does not answer may have data that a backup should contain. Pure."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import Selection
+
+
+class SilentNodes:
+    """The silent nodes on which no task has selected data. One is harmless only if a backup has seen it without data.
+
+    Attributes:
+        bare: The IDs of the nodes without data, for the next ledger.
+    """
+
+    def __init__(self, selection: Selection, ledger: Ledger) -> None:
+        swarm = selection.swarm
+        seen = swarm.facts.keys() | (swarm.nodes.keys() & set(ledger.bare_nodes))
+        self.bare = sorted(seen - _nodes_with_data(selection))
+        self.failures: list[str] = []
+        self.notes: list[str] = []
+        for node_id in selection.doubtful_nodes:
+            hostname, why = swarm.nodes[node_id].hostname, swarm.why_unseen(node_id)
+            # A working node that is not in the inventory would never be inspected again.
+            if node_id in self.bare and node_id in swarm.hosts:
+                self.notes.append(f"{hostname} had no data when a backup last saw it, and was left out: {why}")
+            else:
+                self.failures.append(f"Could not back up the volumes of node {hostname}: {why}.")
+
+
+def _nodes_with_data(selection: Selection) -> set[str]:
+    """Data that is not selected counts too, because another backup may select it."""
+    swarm = selection.swarm
+    found = {item.node.id for item in selection.wanted if not item.is_network}
+    found.update(item.node.id for item in swarm.items if not item.obstacle and not item.is_expendable)
+    for service in swarm.services.values():
+        visited = {task.node_id for task in service.facts.tasks if task.node_id} - swarm.facts.keys()
+        if visited and any(selection.selects_mount(service, mount) for mount in service.mounts):
+            found |= visited
+    return found

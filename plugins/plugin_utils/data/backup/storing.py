@@ -1,0 +1,117 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Open the repository for a backup, and store its recovery point. It runs restic on the controller."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import RepositoryInUse
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_storage import place_sheet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import ledger_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, Point, Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint, listing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.pruning import SoundPoints, apply_retention
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import OpenedRepository, Place, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import (
+    Catalog,
+    Inventory,
+    at_once,
+    with_full_ids,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import Damage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review
+
+
+def open_repository(catalog: Catalog, cluster_ids: t.Sequence[str], *, check_mode: bool) -> OpenedRepository:
+    """Open or create it, and read the ledgers and reviews of these swarms. Raises SwarmError."""
+    is_created = catalog.prepare(check_mode=check_mode)
+    listed = catalog.listed() if cluster_ids and not (is_created and check_mode) else []
+    opened = OpenedRepository(is_created, place=Place.of(catalog.repository))
+    for cluster_id in cluster_ids:
+        own = [each for each in listed if each.cluster_id == cluster_id]
+        opened.reviews[cluster_id] = read_review(catalog, own)
+        opened.ledgers[cluster_id], problems = read_ledger(catalog, own)
+        opened.notes.extend(f"The swarm was not compared with {problem}" for problem in problems)
+    return opened
+
+
+def read_ledger(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> tuple[Ledger, list[str]]:
+    """The ledger of a swarm with these points, newest first, and a warning for each point that cannot be read."""
+    warnings: list[str] = []
+    return ledger_of(_readable(catalog, listed, warnings)), warnings
+
+
+def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint], problems: list[str]) -> t.Iterator[Point]:
+    for each in listed:
+        try:
+            yield catalog.read(each)
+        except SwarmError as error:
+            problems.append(f"the data of recovery point {each.id}, which cannot be read: {error}")
+
+
+def store(
+    catalog: Catalog, point: Point, archive: Path | None, staging: Path, *, sheet: str = "", takes_all: bool = False
+) -> StoredPoint:
+    """Write a point, last of all that belongs to it, and apply retention. `staging` is an empty, temporary directory.
+
+    The stored point has full snapshot IDs, and a failure for each snapshot that is missing or damaged. With `takes_all`, retention
+    applies to the points of all series. Raises SwarmError.
+    """
+    inventory, (damage, lines) = at_once(lambda: catalog.inventory(point.cluster_id), lambda: _damage(catalog))
+    lines += _future_warnings(inventory, point)
+    point = with_full_ids(point, inventory.snapshots.data.get(point.id, []))
+    point = dataclasses.replace(point, failures=[*point.failures, *damage.failures_of(point)])
+    point = _without_removed_data(catalog, inventory, point)
+    new = catalog.write(point, archive, staging, sheet)
+    sheet_line = place_sheet(catalog.repository, point.cluster_id, sheet) if sheet else ""
+    if damage:
+        return StoredPoint(
+            point, [], retention_lines=lines, sheet_line=sheet_line, damage=damage.describe(catalog.repository)
+        )
+    try:
+        pruned = apply_retention(
+            catalog, inventory, point, new, Judgement(point.review or Review()), takes_all=takes_all
+        )
+    except SwarmError as error:
+        return StoredPoint(point, [], str(error), isinstance(error, RepositoryInUse), lines, sheet_line)
+    return StoredPoint(point, pruned.removed, retention_lines=[*lines, *pruned.lines], sheet_line=sheet_line)
+
+
+def _damage(catalog: Catalog) -> tuple[Damage, list[str]]:
+    """With a warning if the check itself fails, which must not cost the point."""
+    check = DamageCheck(catalog.repository)
+    try:
+        return check.check(), []
+    except SwarmError as error:
+        return check.recorded(), [f"WARNING: the repository was not checked for lost packs. {error}"]
+
+
+def _future_warnings(inventory: Inventory, point: Point) -> t.Iterator[str]:
+    """A run that began later may have finished first, so a later ID alone proves nothing."""
+    if ahead := [each for each in inventory.points if each.id > point.id and not has_come(each.created)]:
+        yield (
+            f"WARNING: these recovery points are dated in the future: {listing(ahead)}. Retention ignores them, and once "
+            "their time has come they count as the newest. Correct the clock of this controller, or remove them with "
+            f"quorate.swarm.remove_points -e remove_points_ids={','.join(each.id for each in ahead)}"
+        )
+
+
+def _without_removed_data(catalog: Catalog, inventory: Inventory, point: Point) -> Point:
+    """Drop the retired data of which no point has a copy any more from the ledger."""
+    ledger = point.ledger
+    if ledger is None or inventory.unreadable or not any(each.is_retired for each in ledger.data):
+        return point
+    sound = SoundPoints(catalog, inventory, inventory.points, Judgement())
+    if sound.problems:
+        return point
+    copied = set().union(*set(sound.contents.values()))
+    data = [each for each in ledger.data if not each.is_retired or each.lineage in copied]
+    return dataclasses.replace(point, ledger=dataclasses.replace(ledger, data=data))

@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Summarize what a recovery point has, so that points can be compared without their manifests. Pure."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Copy,
+    Flaw,
+    Point,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import ARCHIVE
+
+#: What a point has: the lineages of its copies, and the following.
+Contents = t.FrozenSet[str]
+POINT, IMAGE = "point", "image:"
+#: Begins an entry `LINEAGE:PATTERN` for paths that a copy lacks.
+_EXCLUDED = "excluded:"
+#: Each begins an entry with the lineage of a copy: a suspect one, one whose companion is suspect or missing, an emptied spool.
+SUSPECT, COMPANION, DRAINED = "suspect:", "companion:", "drained:"
+REMARKS = (_EXCLUDED, SUSPECT, COMPANION, DRAINED)
+
+
+def contents_of(point: Point, judgement: Judgement | None = None) -> Contents:
+    """Without a judgement, it has only the flaws that were known when the point was stored."""
+    remarks = [f"{_EXCLUDED}{copy.lineage}:{pattern}" for copy in point.copies for pattern in copy.excludes]
+    remarks += [DRAINED + copy.lineage for copy in point.copies if copy.is_drained]
+    remarks += [COMPANION + copy.lineage for copy in _without_companions(point)]
+    judgement = judgement or Judgement()
+    if (ARCHIVE, Flaw.FAILED) in judgement.hindsight(point.id):
+        remarks.append(SUSPECT + ARCHIVE)
+    for lineage, doubt in judgement.doubts(point).items():
+        remarks.append((COMPANION if doubt.flaw is Flaw.COMPANION else SUSPECT) + lineage)
+    return frozenset({POINT, *other_contents(point), *(copy.lineage for copy in point.copies), *remarks})
+
+
+def _without_companions(point: Point) -> list[Copy]:
+    """The copies of tasks whose other data is missing from an incomplete point."""
+    if point.is_complete or not point.ledger:
+        return []
+    stored = {copy.lineage for copy in point.copies}
+    claims = (claim for each in point.ledger.data if each.lineage not in stored for claim in each.claims)
+    tasks = {(claim.service, slot) for claim in claims for slot in claim.slots}
+    return [
+        copy for copy in point.copies if any((use.service, slot) in tasks for use in copy.uses for slot in use.slots)
+    ]
+
+
+def is_full_and_good(contents: Contents, lineage: str) -> bool:
+    """Of a copy that the point has."""
+    return contents.isdisjoint((SUSPECT + lineage, DRAINED + lineage))
+
+
+def covers(contents: Contents, copy: Copy) -> bool:
+    """Whether a point has the data of a copy, and excludes no other paths from it."""
+    return copy.lineage in contents and excludes_of(contents).get(copy.lineage, set()) <= set(copy.excludes)
+
+
+@functools.lru_cache(maxsize=None)
+def excludes_of(contents: Contents) -> t.Mapping[str, t.AbstractSet[str]]:
+    """The patterns of each lineage that has any."""
+    found: dict[str, set[str]] = {}
+    for item in contents:
+        if item.startswith(_EXCLUDED):
+            lineage, pattern = item.removeprefix(_EXCLUDED).split(":", 1)
+            found.setdefault(lineage, set()).add(pattern)
+    return found
+
+
+def other_contents(point: Point) -> dict[str, str]:
+    """Its archive and its images, each in words."""
+    images = [IMAGE + name for image in point.images for name in image.services]
+    return {item: describe(item, {}) for item in ([ARCHIVE, *images] if point.archive else images)}
+
+
+def describe(item: str, names: t.Mapping[str, str]) -> str:
+    """An entry of the contents in words, given the names of lineages."""
+    if item.startswith(IMAGE):
+        return f"the image of {item.removeprefix(IMAGE)}"
+    return "the swarm's state" if item == ARCHIVE else names.get(item, "data that the swarm no longer has")
+
+
+def digest_of(contents: Contents) -> str:
+    return hashlib.sha256("\n".join(sorted(contents)).encode()).hexdigest()[:24]

@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The snapshots of one swarm in the repository of the volumes, by recovery point. Pure.
+
+Before a point is written, a seal is stored beside its data. Data without a seal is therefore left by a killed run, and
+data with a seal belongs to a point, even if that is missing from the listing of the points.
+"""
+
+from __future__ import annotations
+
+import collections
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import tag_value
+
+#: Tag of the snapshots of volumes, dumps and images.
+DATA_TAG = "quorate-swarm-data"
+#: Their further tag if the run that stored them seals its point. Release 1.0.0 did not.
+SEALING_TAG = "sealing=1"
+SEAL_TAG = "quorate-swarm-seal"
+
+
+class DataSnapshots:
+    """The listing of one repository.
+
+    Attributes:
+        data, seals: The IDs of these snapshots, by the ID of their point.
+        identities: By the ID of each snapshot of data, what restic copy preserves: its first ID, and that of its content.
+    """
+
+    def __init__(self, snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> None:
+        self.data: dict[str, list[str]] = collections.defaultdict(list)
+        self.seals: dict[str, list[str]] = collections.defaultdict(list)
+        self.identities: dict[str, tuple[str, str]] = {}
+        self._unsealing: set[str] = set()
+        for snapshot in snapshots:
+            point, tags = tag_value(snapshot, "point"), snapshot.get("tags") or ()
+            if SEAL_TAG in tags:
+                self.seals[point].append(snapshot["id"])
+            elif DATA_TAG in tags:
+                self.data[point].append(snapshot["id"])
+                self.identities[snapshot["id"]] = snapshot.get("original") or snapshot["id"], snapshot.get("tree", "")
+                if SEALING_TAG not in tags:
+                    self._unsealing.add(point)
+
+    def has_no_point(self, identifier: str) -> bool:
+        """Whether it is proven that no point was written for this data, or that it has been removed."""
+        return not self.seals.get(identifier) and identifier not in self._unsealing

@@ -1,0 +1,193 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Remove recovery points with their data: by retention, or because the user names them. It runs restic on the controller."""
+
+from __future__ import annotations
+
+import collections
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import (
+    Contents,
+    contents_of,
+    covers,
+    describe,
+    is_full_and_good,
+    other_contents,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import retention
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.retention import Reason, Series
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import Pruned, RemovedPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, Inventory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement
+
+_KEPT = {
+    Reason.LAST: "Kept {points} for the last copy of {data}. quorate.swarm.remove_points removes it",
+    Reason.GOOD: "Kept {points} for good copies of {data}, because newer ones are suspect",
+    Reason.FULL: "Kept {points} for the last copy of {data} before it was emptied",
+    Reason.LACKING: "Kept for data that newer points lack: {points} ({data})",
+    Reason.COMPLETE: "Kept {points}, because newer points are incomplete",
+}
+
+
+class SoundPoints:
+    """Those points of one swarm whose manifest can be read and whose data is listed. Only they count as copies.
+
+    Each manifest that is read costs a start of restic. So among the points with the same contents, the manifests are read
+    from the newest on until one is sound, and that one stands for the older ones. The last copy is always among those read.
+
+    Attributes:
+        contents: What each of them has.
+        problems: Why each of the others does not count.
+    """
+
+    def __init__(
+        self,
+        catalog: Catalog,
+        inventory: Inventory,
+        listed: t.Iterable[ListedPoint],
+        judgement: Judgement,
+        written: t.Mapping[ListedPoint, Contents] | None = None,
+    ) -> None:
+        """`written` has the point that this run has just stored."""
+        self.contents: dict[ListedPoint, Contents] = dict(written or {})
+        self.problems: list[str] = []
+        proven = {_kind(each, judgement): contents for each, contents in self.contents.items()}
+        for each in points.newest_first(listed):
+            present = inventory.snapshots.data.get(each.id, ())
+            kind = _kind(each, judgement)
+            if len(present) < each.data_snapshots or each.id in judgement.damaged:
+                self.problems.append(f"The repository lacks data of recovery point {each.id}.")
+                continue
+            if each.contents and kind in proven:
+                self.contents[each] = proven[kind]
+                continue
+            try:
+                point = catalog.read(each)
+            except SwarmError as error:
+                self.problems.append(f"Recovery point {each.id} cannot be read: {error}")
+                continue
+            if each.contents or point.snapshots.issubset(present):
+                self.contents[each] = proven[kind] = contents_of(point, judgement)
+            else:
+                self.problems.append(f"The repository lacks data of recovery point {each.id}.")
+
+
+def _kind(point: ListedPoint, judgement: Judgement) -> t.Hashable:
+    return point.contents, point.is_complete, judgement.hindsight(point.id)
+
+
+def apply_retention(
+    catalog: Catalog, inventory: Inventory, point: Point, new: ListedPoint, judgement: Judgement, *, takes_all: bool
+) -> Pruned:
+    """Remove what a new point supersedes, and the data of killed runs. `inventory` is from before the new point.
+
+    Raises RepositoryInUse without waiting. A later backup then removes them.
+    """
+    rules, pruned = catalog.repository.keep, Pruned()
+    if not rules:
+        return pruned
+    inventory.require_whole()
+    series = Series.of(inventory.points, new, rules, takes_all=takes_all)
+    sound = SoundPoints(catalog, inventory, series.own, judgement, {new: contents_of(point, judgement)})
+    verdict = retention.judge(sound.contents, point, rules, judgement)
+    unlisted = inventory.snapshots.data.keys() - {each.id for each in inventory.points}
+    orphans = sorted(each for each in unlisted if retention.is_overdue(each, new))
+    abandoned = [each for each in orphans if inventory.snapshots.has_no_point(each)]
+    pruned.removed = [each.id for each in verdict.superseded]
+    catalog.forget(inventory, [*pruned.removed, *abandoned], wait=False)
+    if abandoned:
+        pruned.lines.append(f"Removed the data of unfinished backups: {', '.join(abandoned)}")
+    pruned.lines += _kept_lines(point, verdict, series)
+    pruned.lines += [f"WARNING: {problem} That point is neither counted nor removed" for problem in sound.problems]
+    if strays := [each for each in orphans if each not in abandoned]:
+        pruned.lines.append(
+            f"WARNING: the repository has the data of {', '.join(strays)}, but no such recovery point. Copy the missing files of "
+            "points back, or remove that data with quorate.swarm.remove_points"
+        )
+    return pruned
+
+
+def _kept_lines(point: Point, verdict: retention.Verdict, series: Series) -> t.Iterator[str]:
+    names = {each.lineage: f"{each.data} of {each.hostname}" for each in (point.ledger.data if point.ledger else ())}
+    alike = collections.defaultdict(list)
+    for listed, reasons in verdict.spared.items():
+        for reason, items in reasons.items():
+            if reason is not Reason.COMPLETE or len(reasons) == 1:
+                alike[reason, abridged(sorted({describe(each, names) for each in items}))].append(listed)
+    for (reason, data), own in alike.items():
+        yield _KEPT[reason].format(points=points.listing(own), data=data)
+    if series.other:
+        yield (
+            f"Kept the points that were stored under other retention rules: {points.listing(series.other)}. "
+            "To apply the rules of this run to them, add -e swarm_prune_all_series=true"
+        )
+
+
+def remove_points(
+    catalog: Catalog, ids: t.Sequence[str], cluster_ids: t.Sequence[str], *, check_mode: bool
+) -> RemovedPoints:
+    """Remove points, or data whose point is missing. Without IDs it only lists the points. Raises SwarmError.
+
+    An ID that the repository lacks is no error, so that an interrupted removal can be repeated.
+    """
+    listed = [each for each in catalog.listed() if not cluster_ids or each.cluster_id in cluster_ids]
+    wanted = list(dict.fromkeys(each.strip().upper() for each in ids))
+    if not wanted:
+        return RemovedPoints([], [], listed, changed=False)
+    attempted = f"remove the recovery points {', '.join(wanted)}"
+    if malformed := [each for each in wanted if not created_of(each)]:
+        remedy = f"Use the IDs of the points: {points.listing(listed) or 'there are none'}"
+        raise Refused(attempted, f"{', '.join(malformed)} is no ID", remedy)
+    owners = [each for each in listed if each.id in wanted] or listed  # data without a point may be of any swarm
+    swarms = sorted({each.cluster_id for each in owners} or cluster_ids)
+    if len(swarms) > 1:
+        cause = f"that can mean the swarms {', '.join(swarms)}"
+        raise Refused(attempted, cause, "Choose one with -e swarm_archive_cluster_id=ID")
+    inventory = catalog.inventory(swarms[0] if swarms else "")
+    known = {each.id for each in inventory.points}.union(inventory.snapshots.data, inventory.snapshots.seals)
+    removed = [each for each in wanted if each in known]
+    last_copies = list(_last_copies(catalog, inventory, removed))
+    if not check_mode:
+        catalog.forget(inventory, wanted, wait=True)
+        DamageCheck(catalog.repository).recheck()
+    return RemovedPoints(removed, last_copies, listed, changed=bool(removed))
+
+
+def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) -> t.Iterator[str]:
+    judgement = read_judgement(catalog, inventory.points)
+    remaining = SoundPoints(catalog, inventory, (each for each in inventory.points if each.id not in ids), judgement)
+    others = set(remaining.contents.values())
+    seen = {_kind(each, judgement) for each in remaining.contents}
+    for each in (one for one in inventory.points if one.id in ids):
+        if each.contents and _kind(each, judgement) in seen:
+            continue
+        try:
+            point = catalog.read(each)
+        except SwarmError as error:
+            yield f"{each.id} may have last copies. {error}"
+            continue
+        own, lost, last_good = contents_of(point, judgement), [], []
+        for copy in point.copies:
+            covering = [one for one in others if covers(one, copy)]
+            is_matched = any(is_full_and_good(one, copy.lineage) for one in covering)
+            if not covering:
+                lost.append(point.describe(copy))
+            elif is_full_and_good(own, copy.lineage) and not is_matched:
+                last_good.append(point.describe(copy))
+        named = set().union(*others)
+        lost += [what for item, what in other_contents(point).items() if item not in named]
+        if lost:
+            yield f"{each.id} has the last copy of {', '.join(lost)}"
+        if last_good:
+            yield f"{each.id} has the last good copy of {', '.join(last_good)}"
+        others.add(own)
+        seen.add(_kind(each, judgement))

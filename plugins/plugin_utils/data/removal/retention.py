@@ -1,0 +1,165 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which recovery points and which snapshots retention removes. Pure.
+
+The rules are applied to each volume and bind mount on its own, among the points that have a copy of it. A point stays if
+any of its copies does. So a point is displaced only by newer ones with the same data, and a good copy only by good ones.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import enum
+import functools
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import (
+    adopts_unrecorded,
+    kept_by,
+    series_of,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import (
+    COMPANION,
+    DRAINED,
+    IMAGE,
+    POINT,
+    REMARKS,
+    SUSPECT,
+    Contents,
+    excludes_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Point,
+    Standing,
+    created_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+
+#: Seconds after which a backup that has stored no point is taken for dead.
+_ABANDONED = 86400
+_NEWEST = {"keep_last": 1}
+
+
+@dataclasses.dataclass(frozen=True)
+class Series:
+    """The older points of a swarm, as one run sees them."""
+
+    own: list[ListedPoint]  #: those to which its rules apply
+    other: list[ListedPoint]
+
+    @classmethod
+    def of(
+        cls, older: t.Iterable[ListedPoint], new: ListedPoint, rules: t.Mapping[str, int], *, takes_all: bool
+    ) -> Series:
+        """Points that are dated after the new one are in neither list: a clock was wrong."""
+        older = [each for each in older if each.cluster_id == new.cluster_id and each.id < new.id]
+        names = {series_of(rules)}
+        unrecorded = {each.id: each.created for each in older if not each.series}
+        if adopts_unrecorded(rules, unrecorded, any(each.series not in ("", *names) for each in older)):
+            names.add("")
+        own = [each for each in older if takes_all or each.series in names]
+        return cls(own, [each for each in older if not takes_all and each.series not in names])
+
+
+class Reason(enum.Enum):
+    """Why a point stays that the rules alone would remove."""
+
+    LAST = enum.auto()  #: its data no longer exists
+    GOOD = enum.auto()  #: newer copies are suspect
+    FULL = enum.auto()  #: newer copies are drained
+    LACKING = enum.auto()  #: newer points lack the data, or some of its paths
+    COMPLETE = enum.auto()  #: newer points are incomplete
+
+
+@dataclasses.dataclass(frozen=True)
+class Verdict:
+    superseded: list[ListedPoint]  #: newest first
+    #: The points that the rules alone would remove, newest first, each with the entries of its contents for which it stays.
+    spared: dict[ListedPoint, dict[Reason, list[str]]]
+
+
+def judge(
+    points: t.Mapping[ListedPoint, Contents], new: Point, rules: t.Mapping[str, int], judgement: Judgement
+) -> Verdict:
+    """Apply the rules to the points of one series, including the new one.
+
+    Of data that no longer exists, of paths that are now excluded, and of the images of existing services, only the newest copies stay.
+    """
+    retired = {each.lineage for each in new.ledger.data if each.is_retired} if new.ledger else set()
+    images = {IMAGE + name for name in new.ledger.images} if new.ledger else set()
+    holders: dict[str, dict[ListedPoint, Contents]] = collections.defaultdict(dict)
+    for point in sorted(points, key=lambda each: each.id, reverse=True):
+        for item in (each for each in points[point] if not each.startswith(REMARKS)):
+            holders[item][point] = points[point]
+    everything = list(holders.pop(POINT, ()))
+    reasons: dict[ListedPoint, dict[Reason, list[str]]] = collections.defaultdict(dict)
+    for item, own in sorted(holders.items()):
+        failing_since = judgement.review.data.get(item, Standing()).failing_since
+        if item in retired:
+            needed = dict.fromkeys(_needed(item, own, _NEWEST, failing_since), Reason.LAST)
+        elif item.startswith(IMAGE):
+            needed = _needed(item, own, _NEWEST, "") if item in images else {}
+        else:
+            needed = _needed(item, own, rules, failing_since)
+        for point, reason in needed.items():
+            reasons[point].setdefault(reason, []).append(item)
+    ruled = set(_kept(everything, rules))
+    for lineage in sorted({each for contents in points.values() for each in excludes_of(contents)}):
+        for point in _fuller(lineage, holders[lineage], ruled.union(reasons)):
+            reasons[point].setdefault(Reason.LACKING, []).append(lineage)
+    others = [point for point in everything if point not in ruled]
+    return Verdict(
+        [each for each in others if each not in reasons], {each: reasons[each] for each in others if each in reasons}
+    )
+
+
+def _needed(
+    item: str, newest_first: t.Mapping[ListedPoint, Contents], rules: t.Mapping[str, int], failing_since: str
+) -> dict[ListedPoint, Reason]:
+    """The points that stay for one item. Suspect copies are counted on their own, and go once a good one is newer."""
+    good = [point for point, own in newest_first.items() if SUSPECT + item not in own]
+    recent = [point for point in newest_first if not good or point.id > good[0].id]
+    restorable = [point for point in good if COMPANION + item not in newest_first[point]]
+    full = [point for point in good if DRAINED + item not in newest_first[point]]
+    # A copy that follows a failed verification probably has the same defect.
+    trusted = [point for point in good if point.id < failing_since]
+    needed = dict.fromkeys([point for point in restorable if point.is_complete][:1], Reason.COMPLETE)
+    needed.update(dict.fromkeys(full[:1], Reason.FULL))
+    needed.update(dict.fromkeys([*_kept(good, rules), *_kept(trusted, rules), *restorable[:1]], Reason.GOOD))
+    in_turn = [point for point in _kept(newest_first, rules) if point in needed]
+    needed.update(dict.fromkeys([*in_turn, *_kept(recent, rules)], Reason.LACKING))
+    return needed
+
+
+def _fuller(
+    lineage: str, newest_first: t.Mapping[ListedPoint, Contents], staying: t.Container[ListedPoint]
+) -> t.Iterator[ListedPoint]:
+    """The further points that stay for paths that all newer copies exclude."""
+    newer: set[tuple[bool, frozenset[str]]] = set()
+    for point, contents in newest_first.items():
+        own, is_good = frozenset(excludes_of(contents).get(lineage, ())), SUSPECT + lineage not in contents
+        if point not in staying:
+            if any(other <= own and (is_other_good or not is_good) for is_other_good, other in newer):
+                continue
+            yield point
+        newer.add((is_good, own))
+
+
+def _kept(newest_first: t.Iterable[ListedPoint], rules: t.Mapping[str, int]) -> t.Sequence[ListedPoint]:
+    return _kept_of(tuple(newest_first), tuple(rules.items()))
+
+
+@functools.lru_cache
+def _kept_of(newest_first: tuple[ListedPoint, ...], rules: tuple[tuple[str, int], ...]) -> t.Sequence[ListedPoint]:
+    """Most volumes are in the same points."""
+    ids = kept_by(dict(rules), {point.id: point.created for point in newest_first})
+    return [point for point in newest_first if point.id in ids]
+
+
+def is_overdue(identifier: str, new: ListedPoint) -> bool:
+    """Whether a backup with this ID has ended by now, with or without a point."""
+    return bool(created_of(identifier)) and moment(created_of(identifier)) < moment(new.created) - _ABANDONED

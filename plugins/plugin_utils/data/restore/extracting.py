@@ -1,0 +1,102 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turn the options of restore_files and one copy into the work of a host. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import re
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import STREAM
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
+    ImageStep,
+    SnapshotStep,
+    Target,
+    VolumeStep,
+    dumping_service,
+    saved_image,
+    snapshot_step,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_names import matching
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_files import RestoreFilesOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+CONTROLLER = "localhost"
+#: Leaves room for the suffixes in a file name of 255 bytes.
+_LONGEST_NAME = 200
+
+
+@dataclasses.dataclass(frozen=True)
+class ExtractStep:
+    """The options of swarm_data_extract, and its host."""
+
+    host: str
+    is_controller: bool  #: False for a controller that is a node too
+    snapshots: list[SnapshotStep]
+    images: list[ImageStep]
+    name: str
+    directory: str  #: empty for a new volume
+    live_paths: list[str]
+
+
+def extract_step(play: Play, point: Point, copy: Copy) -> ExtractStep:
+    """Raises Refused."""
+    options, attempted = play.options_for(RestoreFilesOptions), f"restore {point.describe(copy)}"
+    host = _host(play, point, copy, attempted)
+    node_ids = {node.id for node in point.nodes if node.host == host}
+    is_controller = host == CONTROLLER and not node_ids
+    if is_controller and options.as_volume:
+        raise Refused(attempted, "a volume needs a Docker host", "Set restore_files_host to a node")
+    name = _name(point, copy)
+    images: list[ImageStep] = []
+    if options.raw_dump:
+        snapshot = _raw_dump(copy, attempted)
+        name += ".dump"
+    elif copy.method == "dump" and is_controller:
+        remedy = "Set restore_files_host to a node, or get the dump itself with -e restore_files_raw_dump=true"
+        raise Refused(attempted, "it is a dump, and only a Docker host can build its files", remedy)
+    else:
+        snapshot, images = _files(play, point, copy)
+    # A task with a bind mount may have moved to this node since.
+    live_paths = sorted({each.path for each in point.copies if each.path}) if node_ids else []
+    directory = parse_path(options.directory, remote=host != CONTROLLER)
+    return ExtractStep(host, is_controller, [snapshot], images, name, directory, live_paths)
+
+
+def _host(play: Play, point: Point, copy: Copy, attempted: str) -> str:
+    known = [*play.groups["all"], CONTROLLER]
+    former = next((node.host or node.hostname for node in point.nodes if node.id == copy.node_id), copy.node_id)
+    (host,) = matching([play.options_for(RestoreFilesOptions).host.strip() or former], known)
+    if host not in known:
+        remedy = "Set restore_files_host to a host of the inventory, or to localhost for the controller"
+        raise Refused(attempted, f"the inventory has no host {host}", remedy)
+    return host
+
+
+def _name(point: Point, copy: Copy) -> str:
+    """Never the name of the live data, even if that is lost: a task would start on a few files."""
+    base = re.sub(r"[^A-Za-z0-9_.-]", "_", posixpath.basename(copy.source)).lstrip("_.-") or "data"
+    return f"{base[:_LONGEST_NAME]}.restored-{copy.point or point.id}"
+
+
+def _raw_dump(copy: Copy, attempted: str) -> SnapshotStep:
+    if copy.method != "dump":
+        raise Refused(attempted, "it is not a dump", "Omit restore_files_raw_dump")
+    data = VolumeStep(copy.kind, copy.source, copy.size, copy.size, "", copy.owner, copy.mode, {}, {})
+    return SnapshotStep(copy.snapshot, STREAM, [data])
+
+
+def _files(play: Play, point: Point, copy: Copy) -> tuple[SnapshotStep, list[ImageStep]]:
+    """A dump needs its other volumes too. A saved image goes by its ID: its tag may be that of another version by now."""
+    service = dumping_service(point, copy)
+    others = [each for each in point.copies if service and each.snapshot == copy.snapshot and each is not copy]
+    step = snapshot_step(play, point, [Target(each, "", each.source) for each in (copy, *others)])
+    saved = saved_image(point, service, copy.node_id)
+    if saved is None:
+        return step, []
+    return dataclasses.replace(step, image=saved.id), [ImageStep.of(saved)]

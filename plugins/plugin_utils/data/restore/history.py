@@ -1,0 +1,156 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read what the recovery points of a swarm have together. It runs restic on the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import typing as t
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data.failures import shows_damage
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.ranking import JudgedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.composition import Composition, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import named_copies
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
+
+
+@dataclasses.dataclass(frozen=True)
+class Wanted:
+    """What a run asks of the repository."""
+
+    point: t.Any = "latest"  #: swarm_recovery_point
+    named: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)  #: swarm_data_points
+    resumed: t.Mapping[str, str] = dataclasses.field(
+        default_factory=dict
+    )  #: the points of an unfinished restore, by lineage
+    with_retired: bool = False
+
+
+class History:
+    """The recovery points of one swarm, up to a chosen one. Methods raise SwarmError."""
+
+    def __init__(self, catalog: Catalog, chosen: ListedPoint, listed: t.Iterable[ListedPoint], wanted: Wanted) -> None:
+        self._catalog, self._wanted, self._is_exact = catalog, wanted, points.is_id(wanted.point)
+        self._listed = [each for each in listed if each.cluster_id == chosen.cluster_id]
+        self._candidates = [chosen, *(each for each in self._listed if each.id < chosen.id and not self._is_exact)]
+        self._judgement = read_judgement(catalog, self._listed)
+        self._read: dict[ListedPoint, JudgedPoint] = {}
+        self._errors: dict[ListedPoint, SwarmError] = {}
+
+    def best(self) -> ChosenPoint:
+        """An ID means just that point. `latest` and a time mean the newest good copy of everything."""
+        return self._chosen(None)
+
+    def best_with_archive(self, directory: Path, failed: t.Container[str] = ()) -> ChosenPoint:
+        """Also write the newest good archive into a directory. `failed` has the points whose archive failed verification."""
+        errors: list[SwarmError] = []
+        for listed in sorted(self._candidates, key=lambda each: each.id in failed):
+            judged = self._readable(listed)
+            if judged is None or judged.point.archive is None:
+                continue
+            try:
+                path = self._catalog.extract_archive(listed, judged.point.archive, directory)
+            except SwarmError as error:
+                self._require_damage(error)
+                errors.append(error)
+                continue
+            chosen = self._chosen(judged.point)
+            suspect = (each.id for each in self._candidates if each.id in failed and each.id >= listed.id)
+            problems = [f"The archive of recovery point {each} failed verification." for each in suspect]
+            problems += [f"A newer archive cannot be read. {error}" for error in errors]
+            return dataclasses.replace(chosen, archive=str(path), problems=[*chosen.problems, *problems])
+        remedy = f"Set swarm_recovery_point to another one of: {points.listing(self._listed)}"
+        lack = Refused(
+            f"use recovery point {self._candidates[0].id}", "it is incomplete, and has no raft archive", remedy
+        )
+        raise next(iter([*errors, *self._errors.values()]), lack)
+
+    def _chosen(self, archived: Point | None) -> ChosenPoint:
+        base = next(filter(None, map(self._readable, self._candidates)), None)
+        if base is None:
+            raise self._errors[self._candidates[0]]
+        older = None if archived is base.point else archived
+        composition = self._composed(base, Scope(not self._is_exact, self._wanted.with_retired, self._fixed(), older))
+        return ChosenPoint(
+            composition.point,
+            self._listed,
+            archive_point=older.id if older else "",
+            is_exact=self._is_exact,
+            passed_over=composition.passed_over,
+            apart=composition.apart,
+            problems=[f"Recovery point {each.id} cannot be read. {error}" for each, error in self._errors.items()],
+        )
+
+    def _composed(self, base: JudgedPoint, scope: Scope) -> Composition:
+        """Each manifest costs a start of restic, so only those are read that may have something better."""
+        used, composition = [base], Composition([base], scope)
+        alike = {each.contents: judged.point for each, judged in self._read.items() if judged is base}
+        for listed in (each for each in self._candidates if each.id < base.point.id):
+            is_useful = composition.may_gain(alike.get(listed.contents) if listed.contents else None)
+            if (is_useful or listed in self._read) and (judged := self._readable(listed)):
+                used.append(judged)
+                alike[listed.contents] = judged.point
+                composition = Composition(used, scope)
+        return composition
+
+    def _fixed(self) -> dict[str, JudgedPoint]:
+        """What the user names overrides the choice of an unfinished restore."""
+        by_id, fixed = {each.id: each for each in self._listed}, {}
+        for lineage, identifier in self._wanted.resumed.items():
+            judged = self._readable(by_id[identifier]) if identifier in by_id else None
+            if judged and lineage in judged.copies:
+                fixed[lineage] = judged
+        for name, given in self._wanted.named.items():
+            attempted, identifier = f"use {name}={given} in swarm_data_points", unquoted(given).upper()
+            if identifier not in by_id:
+                remedy = f"Give the ID of one of: {points.listing(self._listed)}"
+                raise Refused(attempted, "the swarm has no such recovery point", remedy)
+            judged = self._readable(by_id[identifier])
+            if judged is None:
+                raise self._errors[by_id[identifier]]
+            for selector in Selector.parse([name], "swarm_data_points"):
+                for copy in named_copies(selector, judged.point, attempted):
+                    fixed.update((each.lineage, judged) for each in judged.groups[copy.lineage])
+        return fixed
+
+    def _readable(self, listed: ListedPoint) -> JudgedPoint | None:
+        if listed not in self._read and listed not in self._errors:
+            try:
+                self._read[listed] = JudgedPoint(self._catalog.read(listed), self._judgement)
+            except SwarmError as error:
+                self._require_damage(error)
+                self._errors[listed] = error
+        return self._read.get(listed)
+
+    @staticmethod
+    def _require_damage(error: SwarmError) -> None:
+        """Trouble with the connection is no reason to restore older data, nor is the point of a later release."""
+        if not shows_damage(error) and not (isinstance(error, BadArchive) and "version" not in error.details):
+            raise error
+
+
+def read_chosen(
+    catalog: Catalog, wanted: Wanted, cluster_ids: t.Sequence[str], archive_directory: Path | None = None
+) -> ChosenPoint:
+    """What a restore takes; with a directory, also an archive. Raises SwarmError."""
+    listed = catalog.listed()
+    chosen = points.choose(listed, wanted.point, cluster_ids)
+    history = History(catalog, chosen, listed, wanted)
+    if archive_directory is None:
+        return history.best()
+    failed: set[str] = set()
+    with contextlib.suppress(SwarmError):  # the record stops no restore
+        failed = VerificationStore(catalog.repository).read(chosen.cluster_id).failed_archives
+    return history.best_with_archive(archive_directory, failed)

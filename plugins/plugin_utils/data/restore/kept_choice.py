@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The copies that restore_data has chosen. The label of each stopped service keeps them for a rerun. Pure.
+
+Without that, a backup, a verification or the clock could give `latest` or a time another meaning halfway through a restore.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
+    recorded_notes,
+    restored_point,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import request_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
+
+#: The choice of a service that was stopped only to start from its saved image.
+IMAGE_ONLY: Json = {"request": "image", "points": {}}
+
+
+class KeptChoice:
+    """The copies of one run. `wanted` is swarm_recovery_point."""
+
+    def __init__(self, point: Point, copies: t.Sequence[Copy], wanted: t.Any) -> None:
+        self._request = request_of(wanted)
+        self._newest = max((copy.point or point.id for copy in copies), default=point.id)
+        self._points: dict[str, dict[str, str]] = {}  #: by service and lineage
+        for copy in copies:
+            for use in copy.uses:
+                self._points.setdefault(use.service, {})[copy.lineage] = copy.point or point.id
+
+    def of(self, service: Service) -> Json:
+        """For its label."""
+        return {"request": self._request, "points": self._points.get(service.name, {})}
+
+    def point_id(self, stopped: t.Iterable[Service]) -> str:
+        """The point by which the restore of these services is known: that of its newest copy, or of the run it continues."""
+        for service in stopped:
+            if (
+                service.name in self._points
+                and recorded_choice(service.spec).get("points") == self._points[service.name]
+            ):
+                return restored_point(service.spec)
+        return self._newest
+
+
+def kept_points(services: t.Iterable[Service], wanted: t.Any) -> dict[str, str]:
+    """By lineage, the points of the unfinished restores that this request repeats, or names by their ID."""
+    found: dict[str, str] = {}
+    for service in services:
+        choice = recorded_choice(service.spec)
+        if request_of(wanted) in (choice.get("request"), request_of(restored_point(service.spec))):
+            found.update(choice.get("points", {}))
+    return found
+
+
+def recorded_choice(spec: Json) -> Json:
+    """Empty unless a restore of release 1.2.0 or later has stopped the service."""
+    choice = recorded_notes(spec).get("choice")
+    return choice if isinstance(choice, dict) and isinstance(choice.get("points"), dict) else {}

@@ -1,0 +1,377 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide where data goes in a running swarm, which services stop for that, and where their tasks start again. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import functools
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_job, replicas_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run, qualifies
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    LocalData,
+    is_system_path,
+    local_data,
+    paths_overlap,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import recorded_nodes
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import (
+    constraint_changes,
+    with_current_nodes,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import recorded_slots
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import (
+    TASK_COUNT_OVERRIDES,
+    original_spec,
+    overrides_of,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
+    NOT_AWAITED,
+    excluded_nodes,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.network_restore import NetworkRestore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restore_jobs import Treatment, treatment_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import Target, name_on
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+
+ATTEMPTED = "restore data"
+_MAP = "restore_data_nodes"
+
+
+@dataclasses.dataclass(frozen=True)
+class ServiceStep:
+    """An entry of the option services of swarm_data_services."""
+
+    id: str
+    nodes: list[str]  #: IDs: the node of each slot, or those on which a global service stops
+    constraints: list[str] | None = None  #: only if they change
+    former_nodes: list[str] | None = None  #: of the slots before the restore
+    replicas: int | None = None
+    recovery_point: str | None = None  #: only if the services of one run have different ones
+    activity: str | None = None  #: only if the service may not be running afterwards
+    choice: dict[str, t.Any] | None = None  #: which copies are restored (kept_choice.py)
+
+    @property
+    def is_awaited(self) -> bool:
+        return self.activity not in NOT_AWAITED
+
+
+class LiveRestore:
+    """The restore of some copies of a point into a running swarm. Raises Refused.
+
+    Args:
+        named: What the user has asked to restore.
+        rerun: The names of the jobs that may run again.
+
+    Attributes:
+        targets: Where each copy goes.
+        network: The network storage among the targets.
+        services: What is stopped and started.
+        lines: Which tasks are affected, and how.
+    """
+
+    def __init__(
+        self,
+        swarm: SwarmData,
+        point: Point,
+        copies: t.Sequence[Copy],
+        succession: Succession,
+        *,
+        named: t.Iterable[Selector] = (),
+        rerun: t.Collection[str] = (),
+    ) -> None:
+        self._named, self._rerun = {each.text for each in named}, rerun
+        self._swarm, self._point, self._succession = swarm, point, succession
+        self._node_of = {host: swarm.nodes[key] for key, host in swarm.hosts.items() if key in swarm.facts}
+        self._places = {place.node.id: place for place in swarm.workloads.places}
+        self._homes = {name: self._current_homes(service) for name, service in swarm.services.items()}
+        self._service_ids = {name: service.facts.id for name, service in swarm.services.items()}
+        self.targets: list[Target] = []
+        self._restored: set[tuple[str, LocalData]] = set()  #: host and data of the targets
+        self._targets_near: dict[str, list[Target]] = collections.defaultdict(list)  #: those a service may mount
+        self.network = NetworkRestore(swarm)
+        self.targets += [self._network_target(copy) for copy in copies if copy.is_network]
+        local = (copy for copy in copies if not copy.is_network)
+        # A copy whose own node still uses such a volume has the first claim on that node.
+        for copy in sorted(local, key=lambda copy: not self._is_used_on(copy, self._successor(copy))):
+            self._add_target(copy, self._node_for(copy))
+        self.lines = self.network.lines
+        self._running_jobs: list[Service] = []
+        steps = (self._step(service) for service in swarm.services.values())
+        self.services = [step for step in steps if step]
+        self._require_no_running_job()
+
+    # -- where the data goes -------------------------------------------------------------------------------------
+
+    def _add_target(self, copy: Copy, node: Node) -> None:
+        target = Target(copy, self._swarm.hosts[node.id], self._data_on(copy, node).source)
+        self.network.require_same_kind(target)
+        self.network.add_if_declared(target)
+        self.targets.append(target)
+        self._restored.add((target.host, target.data))
+        near = (service.name for service in self._swarm.mounts.near(target.data, node))
+        for name in {*near, *(use.service for use in copy.uses)}:
+            self._targets_near[name].append(target)
+
+    def _network_target(self, copy: Copy) -> Target:
+        nodes = [self._node_for(copy)] if copy.node_id in self._succession.given else self._node_of.values()
+        homes = {node.id for node in nodes if self._is_used_on(copy, node)}
+        return self.network.add(copy, {node.id: self._data_on(copy, node) for node in nodes}, homes)
+
+    def _current_homes(self, service: Service) -> list[tuple[int, str]]:
+        """The slots of a service, each with the ID of the node where it belongs; empty if that is unknown."""
+        if recorded := recorded_slots(service.spec):
+            return sorted(recorded.items())
+        homes = [(replica.slot, replica.node_id) for replica in service.facts.replicas]
+        if service.is_global:
+            return sorted({*homes, *((0, node_id) for node_id in excluded_nodes(service.spec))})
+        # A running task gets its data where it runs. The node that it may have left keeps its copy.
+        stopped = {**self._located.get(service.name, {}), **recorded_nodes(service.spec)}
+        running = {replica.slot for replica in service.facts.replicas if replica.task}
+        return [(slot, node_id if slot in running else stopped.get(slot, node_id)) for slot, node_id in homes]
+
+    @functools.cached_property
+    def _located(self) -> dict[str, dict[int, str]]:
+        """By service and slot, the node that certainly has its current data."""
+        found: dict[str, dict[int, str]] = collections.defaultdict(dict)
+        for each in self._swarm.locate():
+            if each.home and each.is_certain and not each.stays_behind:
+                found[each.service][each.slot] = each.home
+        return found
+
+    def _usable(self, node_id: str) -> Node | None:
+        node = self._swarm.nodes.get(node_id)
+        return node if node and node.state == "ready" else None
+
+    def _successor(self, copy: Copy) -> Node | None:
+        return self._node_of.get(self._succession.hosts.get(copy.node_id, ""))
+
+    def _data_on(self, copy: Copy, node: Node) -> LocalData:
+        return LocalData(copy.kind, name_on(self._point, copy, node.id, node.hostname, self._service_ids))
+
+    def _is_used_on(self, copy: Copy, node: Node | None) -> bool:
+        if node is None:
+            return False
+        data = self._data_on(copy, node)
+        return any(
+            self._mounts(service, slot, node, data)
+            for service in self._swarm.mounts.near(data, node)
+            for slot, node_id in self._homes[service.name]
+            if node_id == node.id
+        )
+
+    def _mounts(self, service: Service, slot: int, node: Node, data: LocalData) -> bool:
+        """Whether a slot on a node has access to this data, also by a path above or below it."""
+        if any(service.mount_names(mount, data, node, slot) for mount in service.mounts):
+            return True
+        paths = (service.data_of(mount, node, slot) for mount in service.mounts if mount["Type"] == "bind")
+        return any(paths_overlap(path.source, data.source) and not is_system_path(path.source) for path in paths)
+
+    def _node_for(self, copy: Copy) -> Node:
+        """The node that the user names; else where a task uses the volume now; else the node that had it."""
+        successor = self._successor(copy)
+        if copy.node_id in self._succession.given and successor is None:
+            host = self._succession.hosts[copy.node_id]
+            raise Refused(ATTEMPTED, f"{host} is not a reachable node of this swarm", f"Name another host in {_MAP}")
+        if successor and (copy.node_id in self._succession.given or self._is_used_on(copy, successor)):
+            return successor
+        for use in (each for each in copy.uses if each.service in self._homes and 0 not in each.slots):
+            for node in (self._usable(node_id) for slot, node_id in self._homes[use.service] if slot in use.slots):
+                if node and (self._swarm.hosts.get(node.id), self._data_on(copy, node)) not in self._restored:
+                    return self._reachable(node, copy)
+        if successor is None:
+            hostname = self._point.hostname(copy.node_id)
+            cause = f"{self._point.describe(copy)} has no place: that node is not reachable, and no task has replaced its own"
+            raise Refused(ATTEMPTED, cause, f"Name a node with -e {_MAP}={hostname}=HOST, or none to leave it out")
+        return successor
+
+    def _reachable(self, node: Node, copy: Copy) -> Node:
+        if node.id not in self._swarm.facts:
+            cause = f"{copy.data} is used on {node.hostname}, but {self._swarm.why_unseen(node.id)}"
+            raise Refused(ATTEMPTED, cause, "Run it on all managers and workers")
+        return node
+
+    # -- what happens to the services ----------------------------------------------------------------------------
+
+    def _gets_data(self, service: Service, slot: int, node_id: str) -> bool:
+        node, host = self._swarm.nodes.get(node_id), self._swarm.hosts.get(node_id)
+        here = (target.data for target in self._targets_near[service.name] if target.host == host)
+        return node is not None and any(self._mounts(service, slot, node, data) for data in here)
+
+    def _must_stop(self, service: Service, slot: int, node_id: str) -> bool:
+        return service.name in self.network.users or self._gets_data(service, slot, node_id)
+
+    def _step(self, service: Service) -> ServiceStep | None:
+        treatment = treatment_of(service, self._rerun, is_bystander=self._is_bystander(service))
+        if treatment.stops:
+            step = self._restart(service) if self._can_start(service, treatment) else None
+            is_affected = step is not None
+        else:
+            step, is_affected = None, any(self._must_stop(service, *home) for home in self._homes[service.name])
+        if is_affected and treatment.is_obstacle:
+            self._running_jobs.append(service)
+        if is_affected and treatment.line:
+            self.lines.append(treatment.line)
+        return dataclasses.replace(step, activity=treatment.activity) if step else None
+
+    def _require_no_running_job(self) -> None:
+        names = sorted(service.name for service in self._running_jobs)
+        if not names:
+            return
+        remedy = "Wait for the end, and run again"
+        if not any(is_job(service.spec) for service in self._running_jobs):
+            remedy += f", or accept a restart with -e swarm_rerun_jobs={','.join(sorted({*names, *self._rerun}))}"
+        raise Refused(ATTEMPTED, "; ".join(f"job {name} is running on that data" for name in names), remedy)
+
+    def _can_start(self, service: Service, treatment: Treatment) -> bool:
+        """False for a broken bystander that no node qualifies for. It cannot touch the data."""
+        if treatment.activity not in NOT_AWAITED or overrides_of(service.spec) or service.facts.activity.is_idle:
+            return True
+        template = with_current_nodes(service.spec, self._successors)[0]["TaskTemplate"]
+        return any(qualifies(place, template) for place in self._places.values())
+
+    def _is_named(self, name: str) -> bool:
+        return not self._named.isdisjoint((name, f"service/{name}"))
+
+    def _is_bystander(self, service: Service) -> bool:
+        """Whether all that a service gets is restored for another one."""
+        targets = [*self._targets_near[service.name]]
+        if service.name in self.network.users:
+            targets += [each for each in self.targets if each.remote]
+        return not self._is_named(service.name) and all(self._has_owner(each.copy) for each in targets)
+
+    def _has_owner(self, copy: Copy) -> bool:
+        """Whether the user has named a service with this data, or a working server writes to it."""
+        for use in (each for each in copy.uses if each.service in self._swarm.services):
+            facts = self._swarm.services[use.service].facts
+            is_working = facts.activity is Activity.RUNNING and not facts.runs_to_completion
+            if self._is_named(use.service) or (is_working and not use.read_only):
+                return True
+        return False
+
+    def _restart(self, service: Service) -> ServiceStep | None:
+        if service.is_global:
+            nodes = [key for dummy, key in self._homes[service.name] if self._must_stop(service, 0, key)]
+            nodes = sorted({*filter(self._usable, nodes), *excluded_nodes(service.spec)})
+            if nodes:
+                self.lines.append(
+                    f"service {service.name} will stop on {self._names(nodes)} while its data is replaced"
+                )
+            return ServiceStep(service.facts.id, nodes) if nodes else None
+        before = dict(self._homes[service.name])
+        after = {**before, **self._moves(service, before)}
+        if not any(self._must_stop(service, slot, node_id) for slot, node_id in after.items()):
+            return None
+        spec, constraints = self._own_spec(service)
+        self._require_same_numbers(service, after)
+        nodes = [self._checked_home(service, spec, slot, after[slot], before[slot]) for slot in sorted(after)]
+        tasks = "its task" if len(nodes) == 1 else f"all its {len(nodes)} tasks"
+        self.lines.append(f"service {service.name} will stop {tasks}, and start again on {self._names(nodes)}")
+        former_nodes = [before[slot] for slot in sorted(after)]
+        return ServiceStep(service.facts.id, nodes, constraints, former_nodes, replicas_of(spec))
+
+    def _moves(self, service: Service, homes: t.Mapping[int, str]) -> dict[int, str]:
+        """The slots that follow their data: those whose copy goes to a node on which no task would use it."""
+        moves = {}
+        for target in self._targets_near[service.name]:
+            node = self._node_of[target.host]
+            slots = [
+                slot for use in target.copy.uses if use.service == service.name for slot in use.slots if slot in homes
+            ]
+            is_used = any(
+                key == node.id and self._mounts(service, slot, node, target.data) for slot, key in homes.items()
+            )
+            if not slots and self._is_only_heir(service, homes, target):
+                slots = list(homes)
+            is_homeless = {slot: not self._usable(homes[slot]) for slot in slots}
+            moves.update({slot: node.id for slot in slots if not is_used or is_homeless[slot]})
+        return moves
+
+    def _is_only_heir(self, service: Service, homes: t.Mapping[int, str], target: Target) -> bool:
+        """Whether a copy is meant for the only task of a service, although that had no or another slot at the backup."""
+        if len(homes) != 1:
+            return False
+        ((slot, node_id),) = homes.items()
+        owners = {use.service for use in target.copy.uses if use.slots} or {use.service for use in target.copy.uses}
+        is_mounted = self._mounts(service, slot, self._node_of[target.host], target.data)
+        return service.name in owners and is_mounted and not self._gets_data(service, slot, node_id)
+
+    def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
+        """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""
+        spec = original_spec(service.spec, keep=TASK_COUNT_OVERRIDES)
+        carried = with_current_nodes(spec, self._successors)[0]
+        # An exclusion of the lost node must not become one of its replacement.
+        pairs = [(old, old if "!=" in old else new) for old, new in zip(constraints_of(spec), constraints_of(carried))]
+        changes = constraint_changes(service.name, pairs)
+        self.lines += changes
+        constraints = [new for dummy, new in pairs]
+        return with_constraints(spec, constraints), constraints if changes else None
+
+    @functools.cached_property
+    def _successors(self) -> NodeMap:
+        hostnames = {node.id: node.hostname for node in self._point.nodes}
+        origins = {each.copy.node_id for each in self.targets if not each.remote}
+        moved = {key: node for key in origins if (node := self._moved_to(key))}
+        renamed = {hostnames[key]: node.hostname for key, node in moved.items()}
+        return NodeMap(hostnames, list(self._swarm.nodes.values()), renamed)
+
+    def _moved_to(self, node_id: str) -> Node | None:
+        """The node that the user has named in place of one of the point."""
+        return self._node_of.get(self._succession.hosts[node_id]) if node_id in self._succession.given else None
+
+    def _require_same_numbers(self, service: Service, homes: t.Collection[int]) -> None:
+        is_per_slot = any("Task.Slot" in mount["Source"] for mount in service.mounts)
+        if is_per_slot and sorted(homes) != list(range(1, len(homes) + 1)):
+            numbers = ", ".join(map(str, sorted(homes)))
+            cause = f"service {service.name} has volumes per slot, and would restart without the gaps in its slots {numbers}"
+            raise Refused(ATTEMPTED, cause, f"Fill the gaps first: docker service scale {service.name}={max(homes)}")
+
+    def _checked_home(self, service: Service, spec: Json, slot: int, node_id: str, former_id: str) -> str:
+        """Refuse a slot that cannot start on its node, or would start without some of its data."""
+        policy, task, node = self._swarm.workloads.policy, f"{service.name}.{slot}", self._usable(node_id)
+        eligible = [key for key, place in self._places.items() if may_run(place, spec["TaskTemplate"])]
+        allow = "or set swarm_allow_empty_volumes=true"
+        if node is None and service.name in self.network.users:
+            free = [key for key in eligible if not self._local_data(service, spec, slot, key)]
+            if free:
+                return free[slot % len(free)]
+        if node is None:
+            if not policy.allow_empty or not eligible:
+                cause = f"task {task} would have to start too, but neither has a ready node nor gets restored data"
+                raise Refused(ATTEMPTED, cause, f"Restore service/{service.name} as a whole, {allow}")
+            self.lines.append(f"WARNING: {task} will start WITHOUT its data")
+            return eligible[0]
+        if node.id not in eligible:
+            rules = ", ".join(constraints_of(spec)) or "none"
+            cause = (
+                f"task {task} cannot start on {node.hostname} (availability {node.availability}; constraints: {rules})"
+            )
+            raise Refused(ATTEMPTED, cause, f"Activate or label that node, or name another one in {_MAP}")
+        own = self._local_data(service, spec, slot, node.id)
+        host = self._swarm.hosts.get(node.id)
+        left = [str(data) for data in own if node.id != former_id and (host, data) not in self._restored]
+        if left and not policy.allow_empty:
+            cause = f"task {task} would move to {node.hostname} without {', '.join(left)}"
+            raise Refused(ATTEMPTED, cause, f"Restore that data too, list it in swarm_disposable_volumes, {allow}")
+        self.lines += [f"WARNING: {task} will start WITHOUT {data}" for data in left]
+        return node.id
+
+    def _local_data(self, service: Service, spec: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:
+        values, facts = service.values(self._swarm.nodes[node_id], slot), self._swarm.facts.get(node_id)
+        return local_data(spec, self._swarm.workloads.policy, values=values, shared=facts.remotes if facts else ())
+
+    def _names(self, node_ids: t.Iterable[str]) -> str:
+        return ", ".join(self._swarm.workloads.hostname(key) for key in node_ids)

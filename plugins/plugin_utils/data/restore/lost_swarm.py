@@ -1,0 +1,179 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What restore and replay plan in addition when they are given a recovery point or a map of nodes. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import version1
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_data import MovedData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
+    Environments,
+    HostSteps,
+    Target,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+
+_ATTEMPTED = "restore the data"
+
+
+@dataclasses.dataclass(kw_only=True)
+class DataRestored(Plan):
+    """Its failures end the run. Its problems fail it after everything else is back."""
+
+    problems: list[str] = dataclasses.field(default_factory=list)
+    held_back: list[str] = dataclasses.field(default_factory=list)  #: `service/NAME` of those that lack their data
+
+
+@dataclasses.dataclass
+class DataPlan:
+    """The data that is restored before any task starts."""
+
+    hosts: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
+    lines: list[str] = dataclasses.field(default_factory=list)
+    refusals: list[str] = dataclasses.field(default_factory=list)  #: why some dumps are not restored
+    refused_services: list[str] = dataclasses.field(default_factory=list)  #: the names of those that mount them
+    outdated: dict[str, list[DataCopy]] = dataclasses.field(default_factory=dict)  #: see MovedData
+
+    @classmethod
+    def of(
+        cls,
+        play: Play,
+        chosen: ChosenPoint,
+        succession: Succession,
+        node_ids: t.Mapping[str, str],
+        is_wanted: t.Callable[[t.Collection[str]], bool] = lambda services: True,
+        environments: Environments | None = None,
+    ) -> DataPlan:
+        """Plan the copies and images for whose services, by name, `is_wanted` is true. Raises Refused."""
+        point = chosen.point
+        wanted: list[Copy] = [each for each in point.copies if is_wanted({use.service for use in each.uses})]
+        copies = [each for each in wanted if not each.is_network]
+        images: list[SavedImage] = [each for each in point.images if is_wanted(each.services)]
+        choice, plan = CopyChoice(point, play.shared.swarm_data_from), cls()
+        targets = choice.resolved(succession.targets(point, copies, node_ids), _ATTEMPTED)
+        targets = plan._without_refused(play, point, targets, environments)
+        moved = MovedData(
+            point, targets, {host: info.facts.storage for host, info in play.infos.items() if info.facts.storage}
+        )
+        targets, plan.outdated = moved.targets, moved.outdated
+        plan.hosts = restoring.host_steps(
+            play, point, targets, succession.image_hosts(images), _ATTEMPTED, environments
+        )
+        plan._add_bind_sources(point, succession, is_wanted)
+        plan.lines = [
+            *point_lines(play, chosen, [each.copy for each in targets]),
+            *(f"Not in the recovery point: {line}" for line in point.skipped),
+            *_declaration_lines(point),
+            *succession.left_out(point, copies),
+            *choice.lines,
+            *moved.lines,
+            *restoring.network_lines(point, wanted),
+            *(f"WARNING: {image.limitation}" for image in images if image.limitation),
+        ]
+        return plan
+
+    def _without_refused(
+        self, play: Play, point: Point, targets: t.Sequence[Target], environments: Environments | None
+    ) -> list[Target]:
+        """Leave out the dumps that cannot be restored correctly, and the copies around them, which have their raw files."""
+        paths, refused = PathIndex((each.copy.path, each) for each in targets), []
+        for target in (each for each in targets if each.copy.method == "dump"):
+            try:
+                restoring.snapshot_step(play, point, [target], environments)
+            except Refused as error:
+                around = [each for each in paths.above(target.copy.path) if each.host == target.host]
+                refused += [target, *around]
+                self.refusals.append(" ".join([str(error), *(f"So {each.data} is left out too." for each in around)]))
+        self.refused_services = sorted({use.service for each in refused for use in each.copy.uses})
+        return [each for each in targets if each not in refused]
+
+    def _add_bind_sources(
+        self, point: Point, succession: Succession, is_wanted: t.Callable[[t.Collection[str]], bool]
+    ) -> None:
+        """Let each host look for the paths that the tasks of its node have bound."""
+        for each in point.bind_sources if point.ledger else version1.bind_sources(point):
+            info = succession.infos.get(succession.hosts.get(each.node_id, ""))
+            if info is None or info.is_silent or not is_wanted([each.service]):
+                continue
+            path = posixpath.normpath(rendered(each.source, {"Node.Hostname": info.hostname}))
+            if "{{" not in path:
+                steps = self.hosts.setdefault(succession.hosts[each.node_id], HostSteps(hostname=info.hostname))
+                steps.required_paths[path] = sorted({*steps.required_paths.get(path, ()), each.service})
+
+    def sources(self, host: str, kind: str) -> list[str]:
+        """The volumes, or the bind mounts, that a host will have."""
+        snapshots = self.hosts[host].snapshots if host in self.hosts else []
+        return [data.source for snapshot in snapshots for data in snapshot.data if data.kind == kind]
+
+    def added_to(self, host: str, storage: HostStorage) -> HostStorage:
+        """What a host will have once the data is restored."""
+        volumes = sorted({*storage.volumes, *self.sources(host, "volume")})
+        return dataclasses.replace(
+            storage,
+            volumes=volumes,
+            paths=[*storage.paths, *self.sources(host, "bind mount")],
+            copies=[*storage.copies, *self.outdated.get(host, ())],
+        )
+
+    def checked(self, play: Play) -> Plan:
+        """The plan's lines and obstacles, from the dry run of roles/swarm/tasks/data/check.yml."""
+        found = restoring.describe(play, "data_checked", self.hosts, is_done=False)
+        lines = [*self.lines, *found.lines, *(f"WARNING: {each}" for each in (*self.refusals, *found.problems))]
+        if self.refusals or found.problems:
+            lines.append("WARNING: everything else will be restored, and the run will then fail")
+        return Plan(lines=lines, failures=found.failures)
+
+    def has_work(self, play: Play) -> bool:
+        """Whether the dry run has found anything to restore."""
+        return bool(self.refusals) or (bool(self.hosts) and restoring.has_work(play, "data_checked"))
+
+    def restored(self, play: Play) -> DataRestored:
+        """The outcome of roles/swarm/tasks/data/restore.yml."""
+        found = restoring.describe(play, "data_restored", self.hosts, is_done=True)
+        if found.failures:
+            found.failures.append("No task was started. Run the same command again: what was restored stays.")
+        problems, names = [*self.refusals, *found.problems], sorted({*self.refused_services, *found.without_data})
+        lines = [*found.lines, *(f"WARNING: {each}" for each in problems)]
+        if names:
+            problems.append(
+                f"{', '.join(names)} will not start on empty data, unless it is a global service that the swarm already "
+                "has. Correct the cause, and run the same command again: what was restored stays."
+            )
+        held_back = [f"service/{name}" for name in names]
+        return DataRestored(lines=lines, failures=found.failures, problems=problems, held_back=held_back)
+
+
+def _declaration_lines(point: Point) -> list[str]:
+    """Settings.get() adds them to the variables."""
+    declared = [f"swarm_{name}={','.join(own)}" for name, own in dataclasses.asdict(point.declarations).items() if own]
+    return [f"The recovery point adds to this run: {'; '.join(declared)}"] if declared else []
+
+
+def data_problems(play: Play) -> list[str]:
+    """The single images and copies that this run could not restore."""
+    restored = play.outcome("data_outcome", DataRestored).value
+    return restored.problems if restored else []
+
+
+def chosen_point(play: Play) -> ChosenPoint | None:
+    """The recovery point that the run has read, if any. Raises Refused if an archive is named too."""
+    chosen = play.outcome("point", ChosenPoint).value
+    if chosen and play.shared.swarm_archive not in ("", "latest"):
+        cause = "swarm_archive is set too, but a recovery point has its own archive"
+        raise Refused(f"use recovery point {chosen.point.id}", cause, "Set only one of them")
+    return chosen

@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the data of a recovery point that has since been moved to another host, and has survived there. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import Target
+
+
+class MovedData:
+    """A restore marks its copies as the current ones. These must not displace the newer data.
+
+    Attributes:
+        targets: All that were given.
+        outdated: By host, the copies that it will have although another host has newer ones.
+    """
+
+    def __init__(self, point: Point, targets: t.Sequence[Target], hosts: t.Mapping[str, HostStorage]) -> None:
+        created, restored = int(moment(point.created)), {(each.host, each.data) for each in targets}
+        newer = collections.defaultdict(list)
+        for host, storage in hosts.items():
+            for data, copy in storage.stored.items():
+                if copy.lineage and copy.chosen > created and not copy.is_empty and (host, data) not in restored:
+                    newer[copy.lineage].append((copy.chosen, host))
+        self.targets: list[Target] = []
+        self.outdated: dict[str, list[DataCopy]] = {}
+        self.lines: list[str] = []
+        for target in targets:
+            others = [each for each in newer[target.copy.lineage] if each[1] != target.host]
+            if not others or (target.host in hosts and hosts[target.host].holds(target.data)):
+                self.targets.append(target)
+                continue
+            self.targets.append(dataclasses.replace(target, is_current=False))
+            copy = DataCopy(target.data.kind, target.source, filled=created, lineage=target.copy.lineage)
+            self.outdated.setdefault(target.host, []).append(copy)
+            self.lines.append(
+                f"{target.data} has moved to {max(others)[1]} since this recovery point, and that data stays current. "
+                f"The copy that {target.host} gets is outdated"
+            )

@@ -1,0 +1,314 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turn the copies of a recovery point into the work of each host, and describe what the hosts report. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import posixpath
+import re
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    LocalData,
+    bound_path,
+    is_named,
+    rendered,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult, RestoredData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Copy,
+    Point,
+    SavedImage,
+    excluding,
+    size_text,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import (
+    has_restore_command,
+    restore_command,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.images import tags_of_image
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+
+_ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
+#: The variables of services that say where their data is, by service name.
+Environments = t.Mapping[str, t.Mapping[str, str]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Target:
+    """Where a copy is restored."""
+
+    copy: Copy
+    host: str
+    source: str  #: the name of the volume there, or its path
+    is_current: bool = True  #: False if its tasks used another copy, which is restored too
+    remote: str = ""  #: of the network storage that it replaces
+
+    @property
+    def data(self) -> LocalData:
+        return LocalData(self.copy.kind, self.source)
+
+
+@dataclasses.dataclass(frozen=True)
+class VolumeStep:
+    kind: str
+    source: str
+    size: int
+    allocated: int
+    target: str  #: where a restore command finds it
+    owner: str
+    mode: int
+    options: dict[str, str]
+    labels: dict[str, str]
+    lineage: str = ""
+    chosen: bool = False  #: whether it becomes the current copy of its tasks
+    network: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class SnapshotStep:
+    snapshot: str
+    entry: str
+    data: list[VolumeStep]
+    restore: str = ""  #: for a dump, the command with its image and user
+    image: str = ""
+    user: str = ""
+    environment: dict[str, str] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
+class ImageStep:
+    id: str
+    snapshot: str
+    size: int
+    tags: list[str]
+
+    @classmethod
+    def of(cls, image: SavedImage) -> ImageStep:
+        return cls(image.id, image.snapshot, image.size, image.tags)
+
+
+@dataclasses.dataclass
+class HostSteps:
+    """The options of swarm_data_restore on one host."""
+
+    snapshots: list[SnapshotStep] = dataclasses.field(default_factory=list)
+    images: list[ImageStep] = dataclasses.field(default_factory=list)
+    origins: dict[str, str] = dataclasses.field(default_factory=dict)  #: for the report, by the data's name
+    hostname: str = ""
+    users: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that mount it, likewise
+    required_paths: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that bind each
+    partial: list[str] = dataclasses.field(default_factory=list)  #: the names of the data whose copy excludes paths
+
+
+def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: t.Mapping[str, str]) -> str:
+    """The name that a volume has on another node: a template may have put the node, or the service's ID, into it."""
+    source = copy.source
+    for use in copy.uses:
+        former = point.services[use.service].id
+        template = posixpath.normpath(use.template)
+        # A volume that no task used has its slot only in its name. The slot of a global task is its node's ID.
+        for slot in (*map(str, use.slots), copy.node_id, *re.findall(r"\d+", copy.source)):
+            values = {"Service.Name": use.service, "Service.ID": former, "Node.ID": copy.node_id, "Task.Slot": slot}
+            if rendered(template, {**values, "Node.Hostname": point.hostname(copy.node_id)}) == source:
+                source = rendered(template, {**values, "Node.Hostname": hostname})
+                break
+        source = source.replace(former, service_ids.get(use.service, former))
+    return source.replace(copy.node_id, node_id)
+
+
+def host_steps(
+    play: Play,
+    point: Point,
+    targets: t.Iterable[Target],
+    images: t.Iterable[tuple[str, SavedImage]],
+    attempted: str,
+    environments: Environments | None = None,
+) -> dict[str, HostSteps]:
+    """Group targets, and pairs of a host and an image, by host. Raises Refused if two copies have one target."""
+    by_snapshot: dict[tuple[str, str], list[Target]] = collections.defaultdict(list)
+    taken: dict[tuple[str, LocalData], Copy] = {}
+    steps: dict[str, HostSteps] = collections.defaultdict(HostSteps)
+    for target in _with_currency(list(targets)):
+        copy, first = target.copy, taken.setdefault((target.host, target.data), target.copy)
+        if first is not copy:
+            cause = f"{point.describe(first)} and {point.describe(copy)} would both be restored on {target.host}"
+            raise Refused(attempted, cause, "Map these nodes to different hosts, or one of them to none")
+        by_snapshot[target.host, copy.snapshot].append(target)
+        details = f"{size_text(copy.size)}, {_ORIGINS[copy.method]} of {copy.created}"
+        if copy.method == "live":
+            details += ", which may be inconsistent"
+        if path := bound_path(copy.options):
+            details += f", bound to {path}"
+        if copy.excludes:
+            details += excluding(copy.excludes)
+            steps[target.host].partial.append(str(target.data))
+        steps[target.host].origins[str(target.data)] = f"from {point.hostname(copy.node_id)} ({details})"
+        steps[target.host].users[str(target.data)] = sorted({use.service for use in copy.uses})
+    for (host, dummy), own in by_snapshot.items():
+        steps[host].snapshots.append(snapshot_step(play, point, own, environments))
+    loaded = set()
+    for host, image in images:
+        if (host, image.snapshot) not in loaded:
+            loaded.add((host, image.snapshot))
+            steps[host].images.append(ImageStep.of(image))
+    return {host: dataclasses.replace(own, hostname=play.infos[host].hostname) for host, own in steps.items()}
+
+
+def _with_currency(targets: t.Sequence[Target]) -> list[Target]:
+    """A copy that no task used is the current one only if no other copy of its mounts is restored."""
+    counts = collections.Counter((use.service, use.template) for each in targets for use in each.copy.uses)
+    return [
+        dataclasses.replace(
+            each,
+            is_current=each.is_current
+            and any(use.slots or counts[use.service, use.template] == 1 for use in each.copy.uses),
+        )
+        for each in targets
+    ]
+
+
+def dumping_service(point: Point, copy: Copy) -> str:
+    """The name of the service that has made a dump; empty for any other copy."""
+    uses = [use for use in copy.uses if use.slots] or copy.uses  # none has slots if the task had left its data
+    writers = (use.service for use in uses if not use.read_only and copy.method == "dump")
+    return next((name for name in writers if has_restore_command(point.services[name])), "")
+
+
+def snapshot_step(
+    play: Play, point: Point, targets: t.Sequence[Target], environments: Environments | None = None
+) -> SnapshotStep:
+    """The step for all targets of one snapshot. Raises Refused for a dump that cannot be restored correctly."""
+    first = targets[0].copy
+    name = dumping_service(point, first)
+    data = [
+        VolumeStep(
+            kind=each.copy.kind,
+            source=each.source,
+            size=each.copy.size,
+            allocated=each.copy.allocated,
+            target=next((use.target for use in each.copy.uses if use.service == name and not use.read_only), ""),
+            owner=each.copy.owner,
+            mode=each.copy.mode,
+            options=each.copy.options,
+            labels=each.copy.labels,
+            lineage="" if each.remote else each.copy.lineage,
+            network=bool(each.remote),
+            chosen=each.is_current,
+        )
+        for each in targets
+    ]
+    if not name:
+        return SnapshotStep(first.snapshot, first.entry, data)
+    command = restore_command(play, point, name, (environments or {}).get(name))
+    if command.refusal:
+        raise Refused(f"restore the dump of {point.describe(first)}", command.refusal)
+    image = image_of(point, name, first.node_id)
+    return SnapshotStep(first.snapshot, first.entry, data, command.script, image, command.user, command.environment)
+
+
+def saved_image(point: Point, service: str, node_id: str) -> SavedImage | None:
+    """The saved image of a service: preferably the one that has made its dump, in the version that a node had."""
+    return max(
+        point.images_of.get(service, ()),
+        key=lambda image: (is_image_of(image, point.services[service].image), node_id in image.node_ids),
+        default=None,
+    )
+
+
+def is_image_of(image: SavedImage, reference: str) -> bool:
+    """Whether a spec that names its image so finds this one, once it is loaded."""
+    if tags := tags_of_image(reference):
+        return tags[0] in image.tags
+    return image.id.removeprefix("sha256:").startswith(reference.removeprefix("sha256:"))
+
+
+def image_of(point: Point, service: str, node_id: str) -> str:
+    """The name by which a host finds the image of a service, once a saved one is loaded."""
+    saved = saved_image(point, service, node_id)
+    return next(iter(saved.tags), saved.id) if saved else point.services[service].image
+
+
+def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
+    """Name the copies of network storage among these, which a restore leaves out."""
+    lines = []
+    for copy in (each for each in copies if each.is_network):
+        name = shlex.quote(f"volume/{copy.source}" if copy.kind == "volume" else copy.source)
+        lines.append(
+            f"WARNING: {copy.data} is network storage, and is NOT restored. To replace its content, run "
+            f"quorate.swarm.restore_data -e restore_data={name} -e restore_data_network=true "
+            f"-e swarm_recovery_point={copy.point or point.id}"
+        )
+    return lines
+
+
+@dataclasses.dataclass(kw_only=True)
+class HostReports(Plan):
+    """What the hosts have done, or would do. Its failures concern whole hosts."""
+
+    problems: list[str] = dataclasses.field(default_factory=list)  #: the single images and copies that have failed
+    without_data: list[str] = dataclasses.field(default_factory=list)  #: the services that mount those copies
+
+
+def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done: bool) -> HostReports:
+    """Describe a registered result of swarm_data_restore. Each host that has work and did not succeed is a failure."""
+    described = HostReports()
+    for host, own in steps.items():
+        outcome = play.outcome(name, DataRestoreResult, host)
+        if outcome.value:
+            _add_result(described, host, own, outcome.value, is_done=is_done)
+        elif own.required_paths and not (own.snapshots or own.images):
+            described.lines.append(f"WARNING: {host}: the sources of its bind mounts were not checked: {outcome.cause}")
+        else:
+            described.failures.append(f"{host}: {outcome.cause or 'the host did not answer'}.")
+    return described
+
+
+def _add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRestoreResult, *, is_done: bool) -> None:
+    images = dict.fromkeys(each for each in result.images if each not in result.failed_images)
+    reports.lines += [f"{host}: {'loaded' if is_done else 'will load'} image {each}" for each in images]
+    reports.problems += [f"{host}: {problem}" for problem in result.failed_images.values()]
+    for data in result.data:
+        if data.action != "failed":
+            reports.lines.append(f"{host}: {_data_line(data, steps, is_done)}")
+            continue
+        name = str(LocalData(data.kind, data.source))
+        users = steps.users.get(name, [])
+        subject = f"{name} of {', '.join(users)}" if users else name
+        reports.problems.append(f"{host}: {subject} {'was not' if is_done else 'cannot be'} restored. {data.problem}")
+        reports.without_data += users
+    reports.lines += [f"{host}: {note}" for note in result.notes]
+    failed = [each.source for each in result.data if each.action == "failed"]
+    for path in (each for each in result.missing_paths if not is_named(each, failed)):
+        users = steps.required_paths.get(path, [])
+        reports.lines.append(
+            f"WARNING: {host} lacks {path}, which the recovery point does not have. "
+            f"{', '.join(users)} cannot start there until you put its content there. If it may be empty, create it and "
+            "list it in swarm_disposable_volumes"
+        )
+
+
+def has_work(play: Play, name: str) -> bool:
+    """Whether any host has changed something in a registered result of swarm_data_restore, or would try to."""
+    results = (outcome.value for outcome in play.outcomes(name, DataRestoreResult).values() if outcome.value)
+    return any(
+        result.images or result.failed_images or any(each.action != "kept" for each in result.data)
+        for result in results
+    )
+
+
+def _data_line(data: RestoredData, steps: HostSteps, is_done: bool) -> str:
+    name = str(LocalData(data.kind, data.source))
+    if data.action == "kept":
+        return f"{name} has survived, and {'was kept' if is_done else 'will be kept'} instead of the backup"
+    line = f"{'restored' if is_done else 'will restore'} {name} {steps.origins.get(name, '')}"
+    if data.action == "replaced":
+        line += f"; its previous data is in {data.set_aside}" if is_done else ", and set its current data aside"
+        if name in steps.partial:
+            line += f". The excluded paths {'are' if is_done else 'will be'} ONLY in the data that is set aside"
+    return line

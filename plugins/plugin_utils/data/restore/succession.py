@@ -1,0 +1,141 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Match the nodes of a lost swarm to the hosts that replace them, and send each node's data to its host. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, successor_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Copy,
+    Point,
+    PointNode,
+    SavedImage,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import Target, name_on
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
+
+#: In a map of nodes, the replacement of one whose data is left out.
+NONE = "none"
+
+
+@dataclasses.dataclass
+class Succession:
+    """Which host replaces which node.
+
+    Attributes:
+        infos: The hosts that may replace a node.
+        variable: The user's map, for errors.
+        hosts: The host of each node that has one, by node ID.
+        given: The IDs of the nodes that the user has mapped, to a host or to none.
+    """
+
+    nodes: t.Sequence[PointNode]
+    infos: HostInfos
+    variable: str
+    hosts: dict[str, str] = dataclasses.field(default_factory=dict)
+    given: set[str] = dataclasses.field(default_factory=set)
+
+    @classmethod
+    def of(
+        cls, nodes: t.Sequence[PointNode], infos: HostInfos, typed: t.Mapping[str, t.Any], variable: str
+    ) -> Succession:
+        """Match by the user's map, else by node ID, host name or inventory name. Raises Refused for an unknown name."""
+        found = cls(nodes, infos, variable)
+        for old, new in typed.items():
+            for node in found._nodes_named(str(old).strip()):
+                found.given.add(node.id)
+                if new and str(new).strip().lower() != NONE:
+                    found.hosts[node.id] = found._host_named(str(new).strip())
+        for node in (each for each in nodes if each.id not in found.given):
+            if host := found._same_host(node):
+                found.hosts[node.id] = host
+        return found
+
+    def _nodes_named(self, name: str) -> list[PointNode]:
+        by_hostname = [node for node in self.nodes if name.lower() in (node.id, node.hostname.lower())]
+        named = by_hostname or [node for node in self.nodes if node.host == name]
+        if not named:
+            known = ", ".join(sorted({node.hostname for node in self.nodes}))
+            raise Refused(f"use {self.variable}", f"the backup has no node {name}", f"Use one of {known}")
+        return named
+
+    def _host_named(self, name: str) -> str:
+        by_hostname = [host for host, info in self.infos.items() if info.hostname.lower() == name.lower()]
+        named = [name] if name in self.infos else by_hostname or host_names.hosts_named([name], self.infos)
+        if len(named) != 1:
+            remedy = f"Use one of {', '.join(self.infos)}, or {NONE}"
+            raise Refused(f"use {self.variable}", f"{name} is not one host of this swarm in this run", remedy)
+        return named[0]
+
+    def _same_host(self, node: PointNode) -> str:
+        answering = (machine_of(info, host=host) for host, info in self.infos.items() if not info.is_silent)
+        found = successor_of(Machine(node.id, node.hostname, node.host), answering)
+        return found.host if found else ""
+
+    def renamed(self) -> dict[str, str]:
+        """The new host name of each node that gets another one, by node ID."""
+        names = {node: self.infos[self.hosts[node.id]].hostname for node in self.nodes if node.id in self.hosts}
+        return {node.id: name for node, name in names.items() if name and name != node.hostname}
+
+    def replaced_by(self) -> dict[str, list[str]]:
+        """The IDs of the nodes that each host replaces."""
+        hosts = dict.fromkeys(self.hosts.values())
+        return {host: [key for key, each in self.hosts.items() if each == host] for host in hosts}
+
+    def lines(self) -> list[str]:
+        return [
+            f"{self.hosts[node.id]} replaces node {node.hostname}"
+            for node in self.nodes
+            if node.id in self.hosts and self.infos[self.hosts[node.id]].node_id != node.id
+        ]
+
+    def targets(self, point: Point, copies: t.Sequence[Copy], node_ids: t.Mapping[str, str]) -> list[Target]:
+        """Send copies to the hosts that replace their nodes. Raises Refused if one has none.
+
+        `node_ids` has the ID that each host has or will have in the swarm, where that is known.
+        """
+        self._require_hosts(point, copies)
+        found = []
+        for copy in (each for each in copies if each.node_id in self.hosts):
+            host = self.hosts[copy.node_id]
+            hostname = self.infos[host].hostname or point.hostname(copy.node_id)
+            found.append(Target(copy, host, name_on(point, copy, node_ids.get(host, copy.node_id), hostname, {})))
+        return found
+
+    def left_out(self, point: Point, copies: t.Iterable[Copy]) -> list[str]:
+        return [
+            f"Left out by {self.variable}: {point.describe(each)}" for each in copies if each.node_id not in self.hosts
+        ]
+
+    def image_hosts(self, images: t.Iterable[SavedImage]) -> list[tuple[str, SavedImage]]:
+        """Each image for the hosts that replace the nodes that had it; for all hosts if none does."""
+        answering = [host for host, info in self.infos.items() if not info.is_silent]
+        pairs = []
+        for image in images:
+            own = [self.hosts[key] for key in image.node_ids if self.hosts.get(key) in answering]
+            pairs += [(host, image) for host in own or answering]
+        return pairs
+
+    def _require_hosts(self, point: Point, copies: t.Iterable[Copy]) -> None:
+        with_data = dict.fromkeys(copy.node_id for copy in copies)
+        silent = {host for key in with_data if (host := self.hosts.get(key)) and self.infos[host].is_silent}
+        if silent:
+            cause = "; ".join(f"{host}: {self.infos[host].why}" for host in sorted(silent))
+            raise Refused("restore the data", cause, f"Repair these hosts, or name others in {self.variable}")
+        homeless = [point.hostname(key) for key in with_data if key not in self.hosts and key not in self.given]
+        if homeless:
+            free = [host for host, info in self.infos.items() if not info.is_silent and host not in self.hosts.values()]
+            example = ",".join(f"{name}=HOST" for name in homeless)
+            raise Refused(
+                "restore the data",
+                f"no reachable host has the name or the node ID of {', '.join(homeless)}, which had data "
+                f"(hosts that replace no node: {', '.join(free) or NONE})",
+                f"Add -e {self.variable}={example}, with {NONE} as HOST to leave that node's data out",
+            )

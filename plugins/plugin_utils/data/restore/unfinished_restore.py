@@ -1,0 +1,211 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How far an unfinished restore_data has come, and on which data its services start if it is cancelled. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    LocalData,
+    driver_of,
+    is_system_path,
+    local_data,
+    paths_overlap,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import StagedData
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import recorded_slots
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
+    excluded_nodes,
+    recorded_notes,
+    restored_point,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ServiceStep
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
+
+ATTEMPTED = "cancel the restore"
+
+
+def stopped_services(swarm: SwarmData) -> list[Service]:
+    """The services that a restore has stopped. Those of the recorded move are left to that move."""
+    move = unfinished_move(swarm.swarm.view)
+    others = ("", move.id if move else "")
+    return [service for service in swarm.services.values() if restored_point(service.spec) not in others]
+
+
+def _homes(service: Service) -> list[tuple[int, str]]:
+    """The slots of a stopped service, each with the ID of the node on which the restore would start it."""
+    return sorted(recorded_slots(dict(service.spec)).items()) or [(0, key) for key in excluded_nodes(service.spec)]
+
+
+def places_to_search(swarm: SwarmData, paths: t.Iterable[str]) -> dict[str, list[Json]]:
+    """For each host, what a restore may have staged apart from the volumes that exist: the mounts of services, and paths."""
+    found: dict[str, list[Json]] = {}
+    for node_id in swarm.facts:
+        places: dict[LocalData, Json] = {LocalData("bind mount", path): {} for path in paths}
+        for service in swarm.services.values():
+            slots: list[int | None] = [slot for slot, key in _homes(service) if key == node_id]
+            for slot in slots or [None]:
+                for mount in service.mounts:
+                    places[service.data_of(mount, swarm.nodes[node_id], slot)] = driver_of(mount)[1]
+        found[swarm.hosts[node_id]] = [
+            {"kind": data.kind, "source": data.source, "options": options}
+            for data, options in sorted(places.items())
+            if "{{" not in data.source and not is_system_path(data.source)
+        ]
+    return found
+
+
+@dataclasses.dataclass
+class _Restore:
+    """The services that were stopped for one recovery point, and their data. Either all of it is replaced, or none."""
+
+    services: list[Service] = dataclasses.field(default_factory=list)
+    staged: set[tuple[str, StagedData]] = dataclasses.field(default_factory=set)  #: with the ID of its node
+
+    @property
+    def _progress(self) -> set[str]:
+        return {data.progress for dummy, data in self.staged if data.progress != "unused"}
+
+    @property
+    def is_in_place(self) -> bool:
+        return self._progress == {"moved"}
+
+    @property
+    def is_mixed(self) -> bool:
+        return not self.is_in_place and bool(self._progress - {"downloaded"})
+
+
+class UnfinishedRestores:
+    """The labels of a swarm's services, joined with what its hosts have staged.
+
+    Args:
+        staged: By host. One that has not answered is left out.
+    """
+
+    def __init__(self, swarm: SwarmData, staged: t.Mapping[str, t.Sequence[StagedData]]) -> None:
+        self._swarm = swarm
+        self._staged = {key: staged[host] for key, host in swarm.hosts.items() if host in staged}
+        self._restores: dict[str, _Restore] = collections.defaultdict(_Restore)
+        for service in stopped_services(swarm):
+            restore = self._restores[restored_point(service.spec)]
+            restore.services.append(service)
+            for slot, key in _homes(service):
+                own = (each for each in self._staged.get(key, ()) if self._uses(service, slot, swarm.nodes[key], each))
+                restore.staged.update((key, each) for each in own)
+
+    def _uses(self, service: Service, slot: int, node: Node, staged: StagedData) -> bool:
+        """Whether a slot mounts the data, or a path above or below it."""
+        facts, data = self._swarm.facts[node.id], LocalData(staged.kind, staged.source)
+        real = {**facts.links, **{volume.name: volume.path for volume in facts.volumes}}
+        for mount in service.mounts:
+            if service.mount_names(mount, data, node, slot):
+                return True
+            source = service.data_of(mount, node, slot).source
+            if not is_system_path(source) and paths_overlap(real.get(source, source), staged.path):
+                return True
+        return False
+
+    def mixed_with_other_point(self, point: str) -> list[str]:
+        """The names of the services whose data is partly that of another recovery point."""
+        others = (restore for other, restore in self._restores.items() if other != point and restore.is_mixed)
+        return [service.name for restore in others for service in restore.services]
+
+    def half_replaced_on_network(self) -> set[LocalData]:
+        staged = (each for own in self._staged.values() for each in own)
+        return {LocalData(each.kind, each.source) for each in staged if each.network and each.progress == "moving"}
+
+    def to_revert(self) -> list[tuple[str, StagedData]]:
+        """The data that gets its previous content back, with the ID of its node."""
+        mixed = {each for restore in self._restores.values() if restore.is_mixed for each in restore.staged}
+        return [
+            (key, data)
+            for key, own in self._staged.items()
+            for data in own
+            if data.progress == "moving" or (data.progress == "moved" and (key, data) in mixed)
+        ]
+
+    def data_lines(self, *, is_done: bool = False) -> list[str]:
+        """What becomes of the data on each host."""
+        reverted, lines = self.to_revert(), []
+        for key, own in self._staged.items():
+            for data in own:
+                if (key, data) in reverted:
+                    outcome = f"{'has' if is_done else 'will get'} its previous data back"
+                elif data.progress == "moved":
+                    outcome = "keeps the restored data"
+                    outcome += f"; its previous data is in {data.set_aside}" if data.set_aside else ""
+                else:
+                    outcome = f"keeps its data, and the download {'was' if is_done else 'will be'} removed"
+                lines.append(f"{self._swarm.hosts[key]}: {data.kind} {data.source} {outcome}")
+        return lines
+
+    def running_on_mixture(self) -> list[str]:
+        """The names of the services that a deployment has started on partly restored data."""
+        found = []
+        for service in (each for each in self._swarm.services.values() if not restored_point(each.spec)):
+            restore = _Restore()
+            for replica in (each for each in service.facts.replicas if each.node_id in self._staged):
+                node = self._swarm.nodes[replica.node_id]
+                own = (each for each in self._staged[node.id] if self._uses(service, replica.slot, node, each))
+                restore.staged.update((node.id, each) for each in own)
+            if restore.is_mixed:
+                found.append(service.name)
+        return found
+
+    def restarts(self) -> t.Iterator[tuple[Service, ServiceStep, str]]:
+        """How each stopped service starts again, with the line for the plan. Raises Refused."""
+        for restore in self._restores.values():
+            for service in restore.services:
+                for dummy, key in _homes(service):
+                    if key not in self._staged:
+                        name = self._swarm.workloads.hostname(key)
+                        cause = f"the data of service {service.name} on {name} cannot be inspected"
+                        remedy = f"Bring that host back, or finish the restore with -e restore_data_nodes={name}=HOST"
+                        raise Refused(ATTEMPTED, cause, remedy)
+                yield self._restart(service, restore)
+
+    def _restart(self, service: Service, restore: _Restore) -> tuple[Service, ServiceStep, str]:
+        homes, notes = _homes(service), {} if restore.is_in_place else recorded_notes(service.spec)
+        former, constraints = notes.get("former_nodes", []), notes.get("former_constraints")
+        lacking = []
+        if former and all(key in self._staged for key in former):
+            homes = list(enumerate(former, 1))
+        elif former:
+            lacking, constraints = ["the data on its former nodes, which do not answer"], None
+        if not restore.is_in_place:
+            lacking += [text for slot, key in homes for text in self._lacking(service, slot, self._swarm.nodes[key])]
+        if lacking and not self._swarm.workloads.policy.allow_empty:
+            cause = f"service {service.name} would start without {', '.join(lacking)}"
+            raise Refused(ATTEMPTED, cause, "Finish the restore, or set swarm_allow_empty_volumes=true")
+        nodes = [key for dummy, key in homes]
+        where = ", ".join(map(self._swarm.workloads.hostname, nodes)) or "its nodes"
+        data = "the restored data, which is all in place" if restore.is_in_place else "the data from before the restore"
+        line = f"service {service.name} will start on {where} with {data}"
+        if lacking:
+            line = f"WARNING: service {service.name} will start on {where} WITHOUT {', '.join(lacking)}"
+        step = ServiceStep(
+            service.facts.id,
+            nodes,
+            constraints,
+            recovery_point=restored_point(service.spec),
+            activity=recorded_notes(service.spec).get("activity"),
+        )
+        return service, step, line
+
+    def _lacking(self, service: Service, slot: int, node: Node) -> t.Iterator[str]:
+        """The local data of a slot that a node did not have before the restore."""
+        volumes = {volume.name for volume in self._swarm.facts[node.id].volumes}
+        begun = (each for each in self._staged[node.id] if each.progress in ("moving", "moved"))
+        new = {LocalData(each.kind, each.source) for each in begun if not each.set_aside}
+        for data in local_data(service.spec, self._swarm.workloads.policy, values=service.values(node, slot)):
+            if data in new or (data.kind == "volume" and data.source not in volumes):
+                yield f"{data} on {node.hostname}"

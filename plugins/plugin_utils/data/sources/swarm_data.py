@@ -1,0 +1,230 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which data each node of a swarm holds, and which services use it. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import functools
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import qualifies
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.storage_info import StorageInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, TaskData, locate_data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Use
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import MountIndex, Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import reported_settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of
+
+ANONYMOUS = "anonymous volume"
+_NETWORK_VOLUME, _NETWORK_PATH = "network volume", "network file system"
+PRIVATE = "it has the swarm's state or archives, which the workers must not be able to read"
+
+
+def point_directory(backup_directory: str) -> str:
+    """Where a manager keeps the raft archive of its last recovery point, apart from the archives of backup."""
+    return f"{backup_directory.rstrip('/')}.recovery-point"
+
+
+@dataclasses.dataclass(frozen=True)
+class DataItem:
+    """A volume or a bind mount on one node."""
+
+    node: Node
+    data: LocalData
+    uses: list[Use]
+    obstacle: str  #: why it cannot be backed up; empty if it can
+    is_expendable: bool  #: whether it is declared disposable or shared, or is a path that services only read
+    containers: list[str]  #: the running containers that mount a volume
+    path: str = ""  #: of its content on the node, without symbolic links; empty if that is not known
+    lineage: Lineage | None = None  #: its record on the node, once it has been backed up or restored
+    is_network: bool = False  #: whether it is network storage, which is backed up despite its obstacle if it is named
+    remote: str = (
+        ""  #: identifies that storage on all nodes (module_utils/data/network.py); empty if its node is silent
+    )
+
+    def __str__(self) -> str:
+        return f"{self.data} on {self.node.hostname}"
+
+    @property
+    def key(self) -> tuple[str, LocalData]:
+        return self.node.id, self.data
+
+    @property
+    def writers(self) -> list[Use]:
+        return [use for use in self.uses if not use.read_only]
+
+
+class SwarmData:
+    """A swarm as swarm_info describes it with gather=nodes,identity,workloads,data on all its hosts.
+
+    Attributes:
+        hosts: The inventory host of each node that has one, by node ID.
+        facts: What each node that has answered holds, by node ID.
+        searched: By the ID of each node that has looked for bind mounts without a task, those with content there.
+    """
+
+    def __init__(self, play: Play, swarm: Swarm) -> None:
+        view = swarm.view.facts
+        if view.data is None or view.workloads is None:
+            raise Refused(f"read the services of swarm {swarm.cluster_id}", "its manager did not answer", "Run again")
+        self.swarm, self.workloads = swarm, workloads_of(play, swarm.view, swarm.infos.values())
+        self.nodes = self.workloads.nodes
+        self._backup_directory = play.shared.swarm_backup_directory
+        self._host_settings = reported_settings(play, swarm.infos)
+        self.hosts = {
+            key: host for key, host in hosts_of(swarm.infos, self.nodes.values()).items() if key in self.nodes
+        }
+        self.facts: dict[str, DataInfo] = {
+            node_id: data for node_id, host in self.hosts.items() if (data := swarm.infos[host].facts.data)
+        }
+        specs = {service["ID"]: service["Spec"] for service in self.workloads.services}
+        found = (Service(specs[facts.id], facts) for facts in view.data.services if facts.id in specs)
+        self.services = {service.name: service for service in sorted(found, key=lambda service: service.name)}
+        self.mounts = MountIndex(self.services.values())
+        searches = play.outcomes("searched", StorageInfo) if play.has_result("searched") else {}
+        results = {node_id: searches[host].value for node_id, host in self.hosts.items() if host in searches}
+        self.searched = {node_id: result.storage.paths for node_id, result in results.items() if result}
+
+    def why_unseen(self, node_id: str) -> str:
+        """Why nothing is known of the volumes of a node."""
+        if node_id not in self.hosts:
+            return "no host of this run is that node"
+        info = self.swarm.infos[self.hosts[node_id]]
+        return info.why if info.is_silent or info.state == "daemon_down" else "its volumes could not be read"
+
+    @functools.cached_property
+    def items(self) -> list[DataItem]:
+        """All volumes, the bind mounts of tasks, and those that services mount and that were backed up there before.
+
+        For a node that has not answered, the mounts of its tasks.
+        """
+        nodes = sorted(self.nodes.values(), key=lambda node: (node.hostname, node.id))
+        return [item for node in nodes for item in self._items_of(node)]
+
+    def locate(self, claims: Claims | None = None) -> list[TaskData]:
+        """Where the current data of each task is."""
+        tasks = [task for service in self.services.values() for task in service.facts.tasks]
+        hosts = {node_id: facts.storage for node_id, facts in self.facts.items() if facts.storage}
+        return locate_data(dataclasses.replace(self.workloads, tasks=tasks), hosts, claims)
+
+    def eligible_nodes(self, service: Service) -> list[Node]:
+        """The nodes that meet the constraints of a service, whatever their state."""
+        return [place.node for place in self.workloads.places if qualifies(place, service.spec["TaskTemplate"])]
+
+    @property
+    def any_node(self) -> Node:
+        """For questions on a mount whose answer does not depend on the node."""
+        return next(iter(self.nodes.values()))
+
+    @functools.cached_property
+    def recorded_lineages(self) -> set[str]:
+        """The lineages on all nodes that have answered, including those of paths that no service mounts."""
+        return {record.id for facts in self.facts.values() for record in facts.lineages}
+
+    @functools.cached_property
+    def mounted(self) -> dict[str, dict[LocalData, Json]]:
+        """What the tasks on each node mount, by node ID, each with one of its mounts."""
+        found: dict[str, dict[LocalData, Json]] = collections.defaultdict(dict)
+        for service in self.services.values():
+            for replica in service.facts.replicas:
+                if node := self.nodes.get(replica.node_id):
+                    found[node.id].update((service.data_of(each, node, replica.slot), each) for each in service.mounts)
+        return found
+
+    def _items_of(self, node: Node) -> t.Iterator[DataItem]:
+        if node.id not in self.facts:
+            for data, mount in sorted(self.mounted[node.id].items()):
+                if data.kind == "volume" or not storage.is_system_path(data.source):
+                    yield self.assumed_item(node, data, mount)
+            return
+        facts = self.facts[node.id]
+        lineages = {each.data: each for each in facts.lineages}
+        for volume in facts.volumes:
+            data = LocalData("volume", volume.name)
+            item = self._item(node, data, volume.obstacle, volume.path)
+            item = dataclasses.replace(item, containers=volume.containers, lineage=lineages.get(data))
+            yield self._with_remote(item)
+        former = (data for data in lineages if self.mounts.naming(data, node))
+        idle = (data for data in self._idle_paths if self.remote_of(node.id, data))
+        found = (LocalData("bind mount", path) for path in self.searched.get(node.id, ()))
+        for data in sorted({*self.mounted[node.id], *former, *idle, *found}):
+            if data.kind != "volume" and not storage.is_system_path(data.source):
+                item = self._item(node, data, "", facts.links.get(data.source, data.source))
+                yield self._with_remote(dataclasses.replace(item, lineage=lineages.get(data)))
+
+    @functools.cached_property
+    def _idle_paths(self) -> list[LocalData]:
+        """The bind mounts of the services that have no task on any node."""
+        idle = (each for each in self.services.values() if not each.has_run)
+        paths = {each.source_of(mount) for each in idle for mount in each.mounts if mount["Type"] == "bind"}
+        return [LocalData("bind mount", path) for path in paths if "{{" not in path]
+
+    def remote_of(self, node_id: str, data: LocalData) -> str:
+        """The network storage behind a name on a node that has answered; empty for local data."""
+        facts = self.facts[node_id]
+        if data.kind == "volume":
+            return facts.remotes.get(data.source, "")
+        return storage.remote_of_path(facts.links.get(data.source, data.source), facts.remotes)
+
+    def _with_remote(self, item: DataItem) -> DataItem:
+        remote = self.remote_of(item.node.id, item.data)
+        if not remote:
+            return item
+        obstacle = item.obstacle or _NETWORK_PATH
+        return dataclasses.replace(item, obstacle=obstacle, is_network=True, remote=remote, lineage=None)
+
+    def assumed_item(self, node: Node, data: LocalData, mount: Json) -> DataItem:
+        """What a node would hold, going by the spec of a mount alone."""
+        if data.kind != "volume":
+            item = self._item(node, data, "", data.source)
+            return dataclasses.replace(item, is_network=item.obstacle == _NETWORK_PATH)
+        driver, options = storage.driver_of(mount)
+        path = storage.bound_path(options)
+        if storage.is_shared_volume(driver, options, ()):
+            return dataclasses.replace(self._item(node, data, _NETWORK_VOLUME, ""), is_network=driver in ("", "local"))
+        if driver not in ("", "local") or (options.get("type") and not path):
+            return self._item(node, data, "volume of a plugin or a device", "")
+        return self._item(node, data, "", path)
+
+    def _obstacle_of_path(self, node: Node, path: str) -> str:
+        if storage.is_named(path, self.workloads.shared.get(node.id, ())):
+            return _NETWORK_PATH
+        if node.role == "manager" and any(storage.paths_overlap(path, each) for each in self._private_paths(node)):
+            return PRIVATE
+        return ""
+
+    def _private_paths(self, node: Node) -> list[str]:
+        """The node checks again, and also finds what lies elsewhere."""
+        host = self.hosts.get(node.id, "")
+        state = self.swarm.infos[host].state_directory.path if host else ""
+        return [state or "", *self.archive_directories(host)]
+
+    def archive_directories(self, host: str) -> list[str]:
+        """Where backup and backup_data keep the raft archives of a host."""
+        own = self._host_settings[host].backup_directory if host in self._host_settings else self._backup_directory
+        return [own, point_directory(self._backup_directory)]
+
+    def _item(self, node: Node, data: LocalData, obstacle: str, path: str) -> DataItem:
+        policy, uses, is_local = self.workloads.policy, [], False
+        if path and not obstacle:
+            obstacle = self._obstacle_of_path(node, path)
+        for service, mount in self.mounts.naming(data, node):
+            slots = [slot for slot in service.slots_on(node.id) if service.mount_names(mount, data, node, slot)]
+            uses.append(service.use_of(mount, slots))
+            obstacle = obstacle or (ANONYMOUS if storage.is_anonymous(mount) else "")
+            alone = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
+            is_local |= bool(storage.local_data(alone, policy, values=service.values(node, next(iter(slots), None))))
+        is_declared = storage.is_named(data.source, (*policy.disposable, *policy.shared))
+        return DataItem(node, data, uses, obstacle, is_declared or (bool(uses) and not is_local), [], path)

@@ -1,0 +1,265 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Write, list, read and forget the snapshots of recovery points. It runs restic on the controller."""
+
+from __future__ import annotations
+
+import collections
+import concurrent.futures
+import contextlib
+import dataclasses
+import functools
+import itertools
+import json
+import os
+import shutil
+import typing as t
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    READ_CONFIG,
+    Listing,
+    ResticProgram,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_of
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.sheet_file import STORED_SHEET
+from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
+from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_tree
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import directory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import contents_of, digest_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import SEAL_TAG, DataSnapshots
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Point,
+    PointArchive,
+    created_of,
+    tag_value,
+    tags_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+
+#: Tags of the snapshot of a recovery point.
+POINT_TAG, COMPLETE_TAG = "quorate-swarm-point", "complete"
+MANIFEST = "manifest.json"
+_SEAL = "seal"
+#: Characters of the ID of a snapshot that every version of restic reports.
+_SHORTEST_ID = 4
+
+T = t.TypeVar("T")
+U = t.TypeVar("U")
+
+
+@dataclasses.dataclass(frozen=True)
+class Inventory:
+    """What the two repositories list of one swarm."""
+
+    points: list[ListedPoint]  #: newest first
+    snapshots: DataSnapshots
+    unreadable: list[str]  #: the snapshot files, of any swarm, that restic has skipped
+
+    def require_whole(self) -> None:
+        """Raises Refused unless nothing was skipped. What looks unused might belong to a point that was."""
+        if self.unreadable:
+            raise Refused(
+                "apply retention",
+                f"restic cannot read {', '.join(self.unreadable)}",
+                "Nothing was removed. Copy these files back from another copy of the repository, or delete them",
+            )
+
+
+class Catalog:
+    """The recovery points of a repository. Every method raises SwarmError."""
+
+    def __init__(self, repository: Repository) -> None:
+        require_restic(where="the controller")
+        self.repository = repository
+        self._directory = Path(repository.location) if repository.is_directory else None
+        self._manifests: dict[str, Point] = {}  #: by snapshot
+
+    @functools.cached_property
+    def _points(self) -> ResticProgram:
+        return self.repository.restic(POINTS)
+
+    @functools.cached_property
+    def _volumes(self) -> ResticProgram:
+        return self.repository.restic(VOLUMES)
+
+    def tidy(self) -> list[str]:
+        """Remove what failed uploads have left in a directory. Returns warnings."""
+        return directory.tidy(self._directory, lambda: self._volumes) if self._directory else []
+
+    def prepare(self, *, check_mode: bool) -> bool:
+        """See that both repositories open, or create them if that is allowed. Returns whether one was or would be created."""
+        repository = self.repository
+        if repository.is_directory and repository.initialize:
+            if check_mode and not os.path.exists(repository.address(POINTS)):
+                return True
+            if not check_mode:
+                repository.create_directory()
+        if self._directory:
+            directory.require_room(self._directory, check_mode=check_mode)
+        # restic unlock opens a repository, and removes only the locks of processes that have died.
+        probe = READ_CONFIG if check_mode else ("unlock",)
+
+        def is_missing(restic: ResticProgram) -> bool:
+            return restic.prepare(initialize=repository.initialize, check_mode=True, probe=probe)
+
+        parts = [restic.with_timeout(OPEN_TIMEOUT) for restic in (self._points, self._volumes)]
+        missing = at_once(lambda: is_missing(parts[0]), lambda: is_missing(parts[1]))
+        if not check_mode:
+            for restic in itertools.compress(parts, missing):
+                restic.run(["init"])  # one at a time: the first may create the bucket
+        return any(missing)
+
+    def listed(self) -> list[ListedPoint]:
+        """All recovery points, newest first."""
+        return listed_points(self._points.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", "--tag", POINT_TAG))
+
+    def inventory(self, cluster_id: str) -> Inventory:
+        tag = f"swarm={cluster_id}"
+        of_points, of_data = at_once(
+            lambda: self._points.listing("--no-lock", "--tag", f"{POINT_TAG},{tag}"),
+            lambda: self._volumes.listing("--no-lock", "--tag", tag),
+        )
+        unreadable = [*_skipped_files(POINTS, of_points), *_skipped_files(VOLUMES, of_data)]
+        return Inventory(listed_points(of_points.snapshots), DataSnapshots(of_data.snapshots), unreadable)
+
+    def read(self, listed: ListedPoint) -> Point:
+        if listed.snapshot not in self._manifests:
+            text = self._points.read(["dump", "--no-lock", listed.snapshot, f"/{MANIFEST}"])
+            self._manifests[listed.snapshot] = Point.parse(text, listed.id)
+        return self._manifests[listed.snapshot]
+
+    def extract_archive(self, listed: ListedPoint, archive: PointArchive, target: Path) -> Path:
+        """Write the raft archive of a point into a directory, and return its path."""
+        path = target / os.path.basename(archive.name)
+        with path.open("wb") as file:
+            checksum = self._points.run(["dump", "--no-lock", listed.snapshot, f"/{archive.name}"], output=file)
+        if checksum != archive.sha256:
+            cause = f"its SHA-256 is {checksum}, and the manifest has {archive.sha256}"
+            raise BadArchive(f"read the archive of recovery point {listed.id}", cause, "Choose another recovery point")
+        return path
+
+    def write(self, point: Point, archive: Path | None, staging: Path, sheet: str = "") -> ListedPoint:
+        """Seal the data of a point, and then write its manifest. `staging` is an empty, temporary directory."""
+        contents, tags = digest_of(contents_of(point)), tags_of(point.cluster_id, point.id)
+        series, count = series_of(self.repository.keep), len(point.snapshots)
+        point_tags = [POINT_TAG, *tags, f"series={series}", f"contents={contents}", f"snapshots={count}"]
+        point_tags.append(f"size={point.size}")
+        (staging / MANIFEST).write_text(json.dumps(encode(point), indent=1), encoding="utf-8")
+        names = [MANIFEST]
+        if point.archive and archive:
+            shutil.copyfile(archive, staging / point.archive.name)
+            names.append(point.archive.name)
+        if sheet:
+            (staging / STORED_SHEET).write_text(sheet, encoding="utf-8")
+            names.append(STORED_SHEET)
+        (staging / _SEAL).write_text(f"{point.id}\n", encoding="utf-8")
+        with self._room():
+            _back_up(self._volumes, point, [SEAL_TAG, *tags], staging, [_SEAL])
+            if self._directory:
+                sync_tree(self._directory / VOLUMES)  # the server does not
+            _back_up(self._points, point, [*point_tags, *([COMPLETE_TAG] if point.is_complete else [])], staging, names)
+        return ListedPoint(point.id, point.cluster_id, point.is_complete, "", series, contents, count, point.size)
+
+    def forget(self, inventory: Inventory, ids: t.Collection[str], *, wait: bool) -> None:
+        """Remove the points with these IDs, and their data. Without `wait`, a lock raises RepositoryInUse.
+
+        The seals go first and the data last: after an interruption a point is whole, or its data is known to be unused.
+        """
+        wanted = set(ids)
+        seals = [each for identifier in ids for each in inventory.snapshots.seals.get(identifier, ())]
+        data = [each for identifier in ids for each in inventory.snapshots.data.get(identifier, ())]
+        manifests = [each.snapshot for each in inventory.points if each.id in wanted]
+        with self._room():
+            self._volumes.forget(seals, prune=False, wait=wait)
+            _forget(self._points, manifests, wait=wait)
+            _forget(self._volumes, data, wait=wait)
+            if ids:  # also without data: the packs of an upload that has failed belong to no snapshot
+                self._prune(self._volumes, wait=wait)
+            if manifests:
+                self._prune(self._points, wait=wait)
+
+    def _prune(self, restic: ResticProgram, *, wait: bool) -> None:
+        if self._directory:
+            directory.prune(self._directory, restic, wait=wait)
+        else:
+            (restic.run if wait else restic.run_once)(["prune", "--quiet"])
+
+    def _room(self) -> t.ContextManager[object]:
+        return directory.room_for_removal(self._directory) if self._directory else contextlib.nullcontext()
+
+
+def listed_points(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[ListedPoint]:
+    found = []
+    for each in snapshots:
+        count, size = tag_value(each, "snapshots"), tag_value(each, "size")
+        point = ListedPoint(
+            id=tag_value(each, "point"),
+            cluster_id=tag_value(each, "swarm"),
+            is_complete=COMPLETE_TAG in each["tags"],
+            snapshot=each["id"],
+            series=tag_value(each, "series"),
+            contents=tag_value(each, "contents"),
+            data_snapshots=int(count) if count.isdecimal() else 0,
+            size=int(size) if size.isdecimal() else None,
+        )
+        if created_of(point.id):
+            found.append(point)
+    return points.newest_first(found)
+
+
+def _skipped_files(part: str, listing: Listing) -> list[str]:
+    return [f"{part}/snapshots/{each}" for each in listing.unreadable]
+
+
+def _back_up(restic: ResticProgram, point: Point, tags: t.Iterable[str], staging: Path, names: t.Iterable[str]) -> None:
+    created = point.created.replace("T", " ").rstrip("Z")
+    command = ["backup", "--quiet", "--force", "--time", created, "--tag", ",".join(tags)]
+    restic.run([*command, "--", *sorted(names)], directory=staging)
+
+
+def with_full_ids(point: Point, listed: t.Sequence[str]) -> Point:
+    """Replace the IDs that the nodes reported by those that the repository lists. What it lacks becomes a failure. Pure."""
+    by_start = collections.defaultdict(list)
+    for each in listed:
+        by_start[each[:_SHORTEST_ID]].append(each)
+    full = {}
+    for given in filter(None, point.snapshots):
+        found = [each for each in by_start[given[:_SHORTEST_ID]] if each.startswith(given)]
+        if len(found) == 1:
+            full[given] = found[0]
+    missing = point.names_of(point.snapshots - full.keys())
+    return dataclasses.replace(
+        point,
+        copies=[
+            dataclasses.replace(each, snapshot=full[each.snapshot]) for each in point.copies if each.snapshot in full
+        ],
+        images=[
+            dataclasses.replace(each, snapshot=full[each.snapshot]) for each in point.images if each.snapshot in full
+        ],
+        failures=[*point.failures, *(f"The repository does not list the snapshot of {name}." for name in missing)],
+    )
+
+
+def _forget(restic: ResticProgram, snapshots: t.Sequence[str], *, wait: bool) -> None:
+    """Some versions of restic exit with 0 when a backend refuses to delete."""
+    if not snapshots:
+        return
+    restic.forget(snapshots, prune=False, wait=wait)
+    left = {each["id"] for each in restic.snapshots("--no-lock")}.intersection(snapshots)
+    if left:
+        remedy = "Remove the keep rules if the storage is append-only"
+        raise CopyFailed("remove old recovery points", f"{len(left)} snapshots are still listed", remedy)
+
+
+def at_once(first: t.Callable[[], T], second: t.Callable[[], U]) -> tuple[T, U]:
+    """Call two functions at the same time. Each start of restic spends half a second on its password."""
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        pending = pool.submit(second)
+        return first(), pending.result()

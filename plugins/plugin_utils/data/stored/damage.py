@@ -1,0 +1,114 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The known damage of a repository, and how to repair it. docs/data_format.md describes the record. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import public_address
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+
+VERSION = 1
+#: For the message of a failed task, in which Ansible would escape the quotes of a command.
+SEE_REPORT = "The repository is DAMAGED. The report above and quorate.swarm.list_backups say how to repair it."
+#: Prints Repository.node_password, given the user's password on standard input.
+_DERIVE = (
+    "import hashlib, sys; print(hashlib.scrypt(sys.stdin.buffer.read().strip(), salt=sys.argv[1].encode(), "
+    "n=32768, r=8, p=1, maxmem=2**26, dklen=32).hex())"
+)
+
+
+@dataclasses.dataclass(frozen=True, order=True)
+class DamagedSnapshot:
+    cluster_id: str
+    point: str
+    id: str
+
+
+@dataclasses.dataclass(frozen=True)
+class Damage:
+    """What restic check has found in the repository of the volumes. It is false if that is nothing."""
+
+    found: str = ""  #: when it was first seen
+    missing_packs: list[str] = dataclasses.field(default_factory=list)  #: which the index still names
+    corrupt_packs: list[str] = dataclasses.field(default_factory=list)
+    snapshots: list[DamagedSnapshot] = dataclasses.field(default_factory=list)  #: those known to need lost content
+    version: int = VERSION
+
+    def __bool__(self) -> bool:
+        return bool(self.found)
+
+    @property
+    def _misleads_index(self) -> bool:
+        """restic does not upload what the index promises."""
+        return bool(self.missing_packs or self.corrupt_packs)
+
+    @property
+    def spreads(self) -> bool:
+        """Whether any new snapshot may rest on it, also one that it does not name."""
+        return self._misleads_index or bool(self and not self.snapshots)
+
+    def by_point(self, cluster_id: str) -> dict[str, set[str]]:
+        """The damaged snapshots of one swarm."""
+        found = collections.defaultdict(set)
+        for each in self.snapshots:
+            if each.cluster_id == cluster_id:
+                found[each.point].add(each.id)
+        return dict(found)
+
+    def failures_of(self, point: Point) -> list[str]:
+        """Why a new point is not complete."""
+        names = point.names_of(self.by_point(point.cluster_id).get(point.id, ()))
+        if names:
+            return [f"The repository had lost content of {abridged(names)} when this point was stored."]
+        return ["It may rest on packs that the repository had lost when it was stored."] if self.spreads else []
+
+    def describe(self, repository: Repository) -> str:
+        """With the commands that repair it; empty without damage."""
+        if not self:
+            return ""
+        facts = {
+            "Missing packs": [each[:8] for each in self.missing_packs],
+            "Corrupt packs": [each[:8] for each in self.corrupt_packs],
+            "Affected recovery points": sorted({each.point for each in self.snapshots}),
+        }
+        parts = [f"The repository {repository.label} is DAMAGED (found at {self.found}), so retention is suspended."]
+        parts += [f"{title}: {abridged(names)}." for title, names in facts.items() if names]
+        return " ".join([*parts, *(self._repair(repository) if self._misleads_index else self._removal(repository))])
+
+    def _repair(self, repository: Repository) -> t.Iterator[str]:
+        yield "If you have intact copies of these files, put them back."
+        if self.corrupt_packs:
+            files = ", ".join(f"{VOLUMES}/data/{each[:2]}/{each}" for each in self.corrupt_packs)
+            yield f"If not, move {files} out of the repository, and keep that for salvage."
+        file = repository.password_file or repository.generated_password_file
+        if not file:
+            yield "Export the repository's password as PASSWORD."
+        if not repository.local_path:
+            yield "Give restic the credentials of the backend."
+        source = f"cat {shlex.quote(file)}" if file else "printenv PASSWORD"
+        password = f"$({source} | python3 -c '{_DERIVE}' 'quorate.swarm volumes')"
+        address = shlex.quote(public_address(repository.address(VOLUMES)))
+        yield (
+            "After the following command, the next backup stores again whatever still exists. "
+            f"Run on the controller: RESTIC_PASSWORD={password} restic -r {address} rebuild-index"
+        )
+
+    def _removal(self, repository: Repository) -> t.Iterator[str]:
+        if not self.snapshots:
+            yield "restic could not tell which points are affected. Verify the newest one with quorate.swarm.verify_backup."
+            return
+        yield "New points are not affected, and the other copies in the affected points can still be restored."
+        copy = f" -e swarm_data_use_copy={shlex.quote(repository.label)}" if repository.is_copy else ""
+        for cluster_id in sorted({each.cluster_id for each in self.snapshots}):
+            yield (
+                f"Remove them with quorate.swarm.remove_points -e remove_points_ids={','.join(sorted(self.by_point(cluster_id)))}"
+                f" -e swarm_archive_cluster_id={cluster_id}{copy}"
+            )

@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read what a repository knows of the quality of a swarm's copies. It runs restic on the controller."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.hindsight import review_of, with_verifications
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import ARCHIVE, Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, at_once
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
+
+
+def read_judgement(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Judgement:
+    """`listed` has all points of one swarm, newest first. What cannot be read is left out, and so stops no restore."""
+    if not listed:
+        return Judgement()
+    review, damage = at_once(lambda: read_review(catalog, listed), DamageCheck(catalog.repository).recorded)
+    return Judgement(review, damage.by_point(listed[0].cluster_id))
+
+
+def read_review(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Review:
+    """The part of the judgement that holds in every repository with these points."""
+    if not listed:
+        return Review()
+    review, verified = at_once(
+        lambda: review_of(_readable(catalog, listed)), lambda: _verified(catalog, listed[0].cluster_id)
+    )
+    return with_verifications(review, _with_lineages(catalog, listed, _relevant(review, verified)))
+
+
+def _verified(catalog: Catalog, cluster_id: str) -> list[Verified]:
+    try:
+        return VerificationStore(catalog.repository).read(cluster_id).volumes
+    except SwarmError:
+        return []
+
+
+def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint]) -> t.Iterator[Point]:
+    for each in listed:
+        with contextlib.suppress(SwarmError):
+            yield catalog.read(each)
+
+
+def _relevant(review: Review, verified: t.Sequence[Verified]) -> t.Sequence[Verified]:
+    """A success matters only after a failure, and each costs the reading of a manifest."""
+    has_failures = any(each.failed for each in review.data.values()) or any(
+        each.result == "failed" for each in verified
+    )
+    return verified if has_failures else []
+
+
+def _with_lineages(
+    catalog: Catalog, listed: t.Iterable[ListedPoint], verified: t.Iterable[Verified]
+) -> t.Iterator[tuple[str, Verified]]:
+    by_point = collections.defaultdict(list)
+    for each in verified:
+        if each.kind == ARCHIVE:
+            yield ARCHIVE, each
+        else:
+            by_point[each.point].append(each)
+    for point in _readable(catalog, (one for one in listed if one.id in by_point)):
+        namesakes = collections.defaultdict(list)
+        for copy in point.copies:
+            namesakes[copy.data].append(copy)
+        for each in by_point[point.id]:
+            # The record names the node that has the data now, which is another one after a move.
+            own = [copy for copy in namesakes[each.data] if copy.node_id == each.node_id] or namesakes[each.data]
+            if len(own) == 1:
+                yield own[0].lineage, each

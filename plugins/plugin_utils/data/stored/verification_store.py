@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read and write the verification records, which are snapshots beside the recovery points. It runs restic on the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import json
+import typing as t
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import serial_of, tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
+
+TAG = "quorate-swarm-verification"
+_FILE = "verification.json"
+
+
+class VerificationStore:
+    """Every method raises SwarmError."""
+
+    def __init__(self, repository: Repository) -> None:
+        self._restic = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT)
+
+    @functools.cached_property
+    def _snapshots(self) -> list[dict[str, t.Any]]:
+        return self._restic.snapshots("--no-lock", "--tag", TAG)
+
+    def _snapshots_of(self, cluster_id: str) -> list[dict[str, t.Any]]:
+        """Oldest first. They are numbered, because the clocks of controllers may differ."""
+        return sorted((each for each in self._snapshots if tag_value(each, "swarm") == cluster_id), key=serial_of)
+
+    def read(self, cluster_id: str) -> VerificationRecord:
+        own = self._snapshots_of(cluster_id)
+        if not own:
+            return VerificationRecord(cluster_id, [])
+        return VerificationRecord.parse(
+            self._restic.read(["dump", "--no-lock", own[-1]["id"], f"/{_FILE}"]), cluster_id
+        )
+
+    def add(self, new: VerificationRecord, directory: Path, points: t.Container[str] | None = None) -> None:
+        """Add results to the record of their swarm, which has these points. `directory` is empty and temporary."""
+        try:
+            record = self.read(new.cluster_id).updated(new.volumes)
+        except BadArchive:
+            record = new
+        if points is not None:
+            record = record.within(points)
+        older = self._snapshots_of(new.cluster_id)
+        tags = [TAG, f"swarm={new.cluster_id}", f"serial={max(map(serial_of, older), default=0) + 1}"]
+        (directory / _FILE).write_text(json.dumps(encode(record), indent=1), encoding="utf-8")
+        self._restic.run(["backup", "--quiet", "--force", "--tag", ",".join(tags), "--", _FILE], directory=directory)
+        if older:
+            with contextlib.suppress(SwarmError):  # append-only, or locked. Only the newest record is ever read
+                self._restic.forget([each["id"] for each in older], prune=False, wait=False)

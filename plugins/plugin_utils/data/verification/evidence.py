@@ -1,0 +1,151 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What verify_backup and health read from the repository, and write to it. A bad swarm does not hide the others."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import dataclasses
+import typing as t
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.history import History, Wanted
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
+    BackupStatus,
+    ChosenPoint,
+    ChosenPoints,
+    RecordedResults,
+    SwarmBackups,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import temporary_directory
+
+
+def choose_each(
+    listed: t.Sequence[ListedPoint], wanted: t.Any, cluster_ids: t.Sequence[str]
+) -> tuple[list[ListedPoint], list[str]]:
+    """Resolve `latest`, an ID or a time for each swarm. Pure. Raises Refused if that gives no point at all.
+
+    Returns: the points, and a problem for each swarm that has no latest one. An ID or a time need not suit every swarm.
+    """
+    chosen, errors = [], {}
+    for cluster_id in cluster_ids or sorted({each.cluster_id for each in listed}) or [""]:
+        own = [each for each in listed if each.cluster_id == cluster_id]
+        try:
+            chosen.append(points.choose(own or listed, wanted, [cluster_id]))
+        except Refused as error:
+            errors[cluster_id] = error
+    if not chosen:
+        raise next(iter(errors.values()))
+    is_latest = str(wanted).strip().lower() == "latest"
+    return chosen, [f"swarm {cluster_id}: {error}" for cluster_id, error in errors.items() if is_latest]
+
+
+def read_each(
+    catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str], named: t.Mapping[str, t.Any] | None = None
+) -> ChosenPoints:
+    """Read what a restore of each swarm would take, and the newer copies that it would pass over. Raises SwarmError."""
+    listed = catalog.listed()
+    bases, problems = choose_each(listed, wanted, cluster_ids)
+    found, store = ChosenPoints([], problems), VerificationStore(catalog.repository)
+    for base in bases:
+        history, chosen = History(catalog, base, listed, Wanted(wanted, named or {})), None
+        try:
+            chosen = history.best()
+            if chosen.point.archive or not chosen.is_exact:
+                chosen = history.best_with_archive(Path(temporary_directory()))
+        except SwarmError as error:
+            problems.append(f"swarm {base.cluster_id}, recovery point {base.id}: {error}")
+        if chosen:
+            found.chosen.append(chosen)
+            found.failed_archives.extend(_verified(store, base.cluster_id)[0].failed_archives)
+            found.passed_over.extend(_passed_over(catalog, chosen))
+            problems += [f"swarm {base.cluster_id}: {each}" for each in chosen.problems]
+    return found
+
+
+def _passed_over(catalog: Catalog, chosen: ChosenPoint) -> t.Iterator[Point]:
+    """A copy that only lacks its partner cannot be checked. A check command needs all the data of its service."""
+    for listed in chosen.points:
+        own = [each.copy for each in chosen.passed_over if each.point == listed.id and each.is_suspect]
+        if own:
+            point, lineages = catalog.read(listed), {copy.lineage for copy in own}
+            tasks = {(copy.node_id, use.service) for copy in own for use in copy.uses}
+            lineages.update(
+                copy.lineage for copy in point.copies for use in copy.uses if (copy.node_id, use.service) in tasks
+            )
+            yield dataclasses.replace(point, copies=[copy for copy in point.copies if copy.lineage in lineages])
+
+
+def record(catalog: Catalog, records: t.Sequence[VerificationRecord], *, check_mode: bool) -> RecordedResults:
+    """A failure is only reported, because read-only credentials are enough to verify."""
+    store, problems = VerificationStore(catalog.repository), []
+    for each in () if check_mode else records:
+        try:
+            store.add(each, Path(temporary_directory()), {one.id for one in catalog.listed()})
+        except SwarmError as error:
+            problems.append(
+                f"The results for swarm {each.cluster_id} were not recorded, so health will not show them. {error}"
+            )
+    return RecordedResults(problems, changed=len(problems) < len(records))
+
+
+def status(catalog: Catalog, cluster_ids: t.Sequence[str]) -> BackupStatus:
+    """Read the newest points and the verification record of each swarm. Raises SwarmError."""
+    repository = catalog.repository
+    if repository.is_directory and repository.initialize and _is_missing(Path(repository.address(POINTS))):
+        return BackupStatus({cluster_id: SwarmBackups([], []) for cluster_id in cluster_ids})  # before the first backup
+    store = VerificationStore(repository)
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:  # each start of restic spends half a second on its password
+        records = pool.map(lambda cluster_id: _verified(store, cluster_id), cluster_ids)
+        listed = catalog.listed()
+        swarms, damage = {}, DamageCheck(repository).recorded().describe(repository)
+        for cluster_id, (verified, problem) in zip(cluster_ids, records):
+            own = [each for each in listed if each.cluster_id == cluster_id]
+            swarms[cluster_id] = dataclasses.replace(
+                _backups(catalog, own, verified), record_problem=problem, damage=damage
+            )
+    return BackupStatus(swarms)
+
+
+def _is_missing(path: Path) -> bool:
+    """Raises OSError if that cannot be told."""
+    try:
+        path.stat()
+    except FileNotFoundError:
+        return True
+    return False
+
+
+def _backups(catalog: Catalog, listed: t.Sequence[ListedPoint], verified: VerificationRecord) -> SwarmBackups:
+    if not listed:
+        return SwarmBackups([], verified.volumes)
+    try:
+        newest, chosen = catalog.read(listed[0]), History(catalog, listed[0], listed, Wanted()).best()
+        complete = [each for each in listed if each.is_complete and not newest.is_complete]
+        unfailed = (each for each in listed if each.id not in verified.failed_archives)
+        return SwarmBackups(
+            points=[chosen.point, *map(catalog.read, complete[:1])],
+            verified=verified.volumes,
+            incomplete=[each.id for each in listed if not each.is_complete],
+            newest=newest,
+            archive_point=next((each.id for each in unfailed if each.is_complete or catalog.read(each).archive), ""),
+        )
+    except SwarmError as error:
+        return SwarmBackups([], verified.volumes, str(error))
+
+
+def _verified(store: VerificationStore, cluster_id: str) -> tuple[VerificationRecord, str]:
+    try:
+        return store.read(cluster_id), ""
+    except SwarmError as error:
+        return VerificationRecord(cluster_id, []), str(error)

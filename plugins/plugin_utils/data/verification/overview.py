@@ -1,0 +1,211 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe all recovery points of a repository. It runs restic on the controller.
+
+Each start of restic costs half a second, so the tags of the snapshots are the source. Of the points with the same contents,
+only the newest has its manifest read.
+"""
+
+from __future__ import annotations
+
+import collections
+import concurrent.futures
+import dataclasses
+import functools
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import other_contents
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DataSnapshots
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw, Point, Review, tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import POINT_TAG, Catalog, listed_points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
+
+State = t.Literal["complete", "incomplete", "damaged", "unchecked"]
+#: Manifests that are read at the same time. Each restic holds an index in memory.
+_READERS = 4
+
+
+@dataclasses.dataclass(frozen=True)
+class LastVerification:
+    """Of those copies of a point that were not verified in another point since."""
+
+    time: str
+    copies: int
+    failed: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class PointOverview:
+    id: str
+    cluster_id: str
+    created: str
+    state: State
+    size: int | None = None  #: bytes of content
+    content: list[str] = dataclasses.field(default_factory=list)  #: empty if no manifest was read for it
+    problem: str = ""
+    verification: LastVerification | None = None
+    suspect: list[str] = dataclasses.field(default_factory=list)  #: its suspect copies, each with the reason
+
+
+@dataclasses.dataclass(frozen=True)
+class RepositoryOverview:
+    name: str
+    points: list[PointOverview]  #: newest first
+    problems: list[str]  #: what could not be read
+    damage: str = ""  #: its known damage, with the commands that repair it
+
+
+@dataclasses.dataclass(frozen=True)
+class Overviews:
+    """The result of swarm_recovery_point_info."""
+
+    repositories: list[RepositoryOverview]
+    changed: bool = False
+
+
+def read_overview(repository: Repository, *, inspect: int, cluster_id: str = "") -> RepositoryOverview:
+    """Read at most `inspect` manifests. An error is returned as a problem."""
+    problems: list[str] = []
+    try:
+        catalog = Catalog(repository)
+        listing = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT).listing("--no-lock", "--tag", POINT_TAG)
+    except (SwarmError, OSError) as error:
+        return RepositoryOverview(repository.label, [], [str(error)])
+    if listing.unreadable:
+        problems.append(f"restic cannot read these files in {POINTS}/snapshots: {abridged(listing.unreadable)}.")
+    listed = [each for each in listed_points(listing.snapshots) if cluster_id in ("", each.cluster_id)]
+    swarms = sorted({each.cluster_id for each in listed})
+    # The data is listed second: a running backup stores it before its point.
+    snapshots = _data_snapshots(repository, swarms, problems)
+    verified = _verifications(repository, swarms, problems)
+    manifests, damage = _manifests(catalog, listed, inspect), DamageCheck(repository).recorded()
+    judgements = {one: Judgement(_review(catalog, listed, one, inspect), damage.by_point(one)) for one in swarms}
+    samples = {_kind(each): read for each, read in manifests.items() if isinstance(read, Point)}
+    contents = {kind: _content(sample) for kind, sample in samples.items()}
+    points = []
+    for each in listed:
+        manifest, judgement = manifests.get(each), judgements[each.cluster_id]
+        sample = manifest if isinstance(manifest, Point) else samples.get(_kind(each))
+        state, problem = _judge(each, manifest, snapshots.get(each.cluster_id), judgement.damaged.get(each.id, ()))
+        points.append(
+            PointOverview(
+                id=each.id,
+                cluster_id=each.cluster_id,
+                created=each.created,
+                state=state,
+                size=manifest.size if isinstance(manifest, Point) else each.size,
+                content=contents.get(_kind(each), []),
+                problem=problem,
+                verification=verified.get((each.cluster_id, each.id)),
+                suspect=list(_suspects(each, sample, judgement)) if sample else [],
+            )
+        )
+    return RepositoryOverview(repository.label, points, problems, damage.describe(repository))
+
+
+def _review(catalog: Catalog, listed: t.Iterable[ListedPoint], cluster_id: str, most: int) -> Review:
+    return read_review(catalog, [each for each in listed if each.cluster_id == cluster_id][:most])
+
+
+def _suspects(listed: ListedPoint, sample: Point, judgement: Judgement) -> t.Iterator[str]:
+    """`sample` is its manifest, or that of a point with the same contents, whose reasons may be others."""
+    doubts = judgement.doubts(dataclasses.replace(sample, id=listed.id))
+    for copy in sample.copies:
+        doubt = doubts.get(copy.lineage)
+        if doubt and doubt.flaw not in (Flaw.COMPANION, Flaw.DAMAGED):
+            is_known = sample.id == listed.id or not copy.flaw
+            yield sample.describe(copy) + (f": {doubt.reason}" if is_known else "")
+
+
+def _data_snapshots(repository: Repository, swarms: t.Iterable[str], problems: list[str]) -> dict[str, DataSnapshots]:
+    """Those of each swarm; empty if they cannot be listed."""
+    by_swarm = collections.defaultdict(list)
+    try:
+        for snapshot in repository.restic(VOLUMES).snapshots("--no-lock"):
+            by_swarm[tag_value(snapshot, "swarm")].append(snapshot)
+    except SwarmError as error:
+        problems.append(f"Its data cannot be listed. {error}")
+        return {}
+    return {cluster_id: DataSnapshots(by_swarm[cluster_id]) for cluster_id in swarms}
+
+
+def _verifications(
+    repository: Repository, swarms: t.Iterable[str], problems: list[str]
+) -> dict[tuple[str, str], LastVerification]:
+    """By cluster ID and point ID."""
+    store, by_point = VerificationStore(repository), collections.defaultdict(list)
+    for cluster_id in swarms:
+        try:
+            for each in store.read(cluster_id).volumes:
+                by_point[cluster_id, each.point].append(each)
+        except SwarmError as error:
+            problems.append(f"The verifications of swarm {cluster_id} are unknown. {error}")
+    return {key: _summarized(own) for key, own in by_point.items()}
+
+
+def _summarized(results: t.Sequence[Verified]) -> LastVerification:
+    failed = [f"{each.data} of {each.hostname}" for each in results if each.result == "failed"]
+    return LastVerification(max(each.time for each in results), len(results), failed)
+
+
+def _kind(point: ListedPoint) -> tuple[str, str]:
+    """The same for points with the same contents."""
+    return point.cluster_id, point.contents or point.snapshot
+
+
+def _manifests(catalog: Catalog, listed: t.Sequence[ListedPoint], most: int) -> dict[ListedPoint, Point | SwarmError]:
+    """Read the newest of each kind, and then those that say more than their tags: a size, or failures."""
+    newest = {_kind(each): each for each in reversed(listed)}
+    wanted = [each for each in listed if newest[_kind(each)] is each]
+    wanted += [each for each in listed if each.size is None or not each.is_complete]
+    chosen = list(dict.fromkeys(wanted))[:most]
+    with concurrent.futures.ThreadPoolExecutor(_READERS) as pool:
+        return dict(zip(chosen, pool.map(functools.partial(_manifest, catalog), chosen)))
+
+
+def _manifest(catalog: Catalog, listed: ListedPoint) -> Point | SwarmError:
+    try:
+        return catalog.read(listed)
+    except SwarmError as error:
+        return error
+
+
+def _content(point: Point) -> list[str]:
+    copies = [point.describe(copy) + (" (with excluded paths)" if copy.excludes else "") for copy in point.copies]
+    return [*sorted(copies), *other_contents(point).values()]
+
+
+def _judge(
+    listed: ListedPoint, manifest: Point | SwarmError | None, data: DataSnapshots | None, damaged: t.Collection[str]
+) -> tuple[State, str]:
+    """The state of a point, and why it is not complete."""
+    if isinstance(manifest, SwarmError):
+        return "damaged", str(manifest)
+    missing = _missing(listed, manifest, data) if data else ""
+    if missing:
+        return "damaged", f"The repository lacks {missing}."
+    if damaged:
+        names = abridged(manifest.names_of(damaged)) if manifest else f"{len(damaged)} of its snapshots"
+        return "damaged", f"The repository has lost content of {names or 'a snapshot that no restore needs'}."
+    if not listed.is_complete:
+        return "incomplete", " ".join(manifest.failures) if manifest else ""
+    is_checked = data and (manifest or listed.contents)  # version 1 has no count of snapshots in its tags
+    return "complete" if is_checked else "unchecked", ""
+
+
+def _missing(listed: ListedPoint, manifest: Point | None, data: DataSnapshots) -> str:
+    present = set(data.data.get(listed.id, ()))
+    if manifest:
+        return abridged(manifest.names_of(manifest.snapshots - present))
+    lacking = listed.data_snapshots - len({data.identities[each] for each in present})  # one may have been copied twice
+    return f"{lacking} of its {listed.data_snapshots} data snapshots" if lacking > 0 else ""

@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read a whole repository over several runs, one part in each. It runs restic on the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import secrets
+import typing as t
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed, ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ReadPart
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+
+#: The tag of the snapshot that says which part was read last. docs/data_format.md describes it.
+TAG = "quorate-swarm-reading"
+VERSION = 1
+#: restic assigns a pack to a part by the first byte of its ID.
+_MOST_PARTS = 256
+
+
+def read_next_part(repository: Repository, parts: int, directory: Path, *, check_mode: bool) -> ReadPart:
+    """A damaged part is read again until it is repaired. `directory` is empty and temporary. Raises SwarmError."""
+    if not 1 <= parts <= _MOST_PARTS:
+        remedy = f"Set it to a number from 1 to {_MOST_PARTS}, or to 0 to read none"
+        raise Refused("use verify_backup_read_parts", f"it is {parts}", remedy)
+    restic = repository.restic(POINTS)
+    records = restic.snapshots("--no-lock", "--tag", f"{TAG},version={VERSION},parts={parts}")
+    serial = next_serial(records, parts)
+    part = serial % parts + 1
+    if check_mode:
+        return ReadPart(repository.label, part, parts)
+    errors = {each: error for each in (POINTS, VOLUMES) if (error := _read(repository, each, part, parts))}
+    problems = [f"restic check of {which} failed: {error.cause.rstrip('.')}." for which, error in errors.items()]
+    with contextlib.suppress(SwarmError):  # the record only adds to the result of the reading
+        if VOLUMES in errors:
+            problems.append(DamageCheck(repository).check(errors[VOLUMES].messages).describe(repository))
+        else:
+            DamageCheck(repository).recheck()
+    try:
+        _record(restic, records, parts, serial - 1 if any(problems) else serial, directory)
+    except SwarmError as error:
+        warning = f"The next run may not read the next part, because this one was not recorded. {error}"
+        return ReadPart(repository.label, part, parts, " ".join(filter(None, problems)), warning)
+    return ReadPart(repository.label, part, parts, " ".join(filter(None, problems)), changed=True)
+
+
+def next_serial(records: t.Iterable[t.Mapping[str, t.Any]], parts: int) -> int:
+    """Without a record the rotation starts anywhere, so that a repository that is read-only is at least sampled."""
+    serials = [int(text) for each in records if (text := tag_value(each, "serial")).isdecimal()]
+    return max(serials) + 1 if serials else parts + secrets.randbelow(parts)
+
+
+def _read(repository: Repository, which: str, part: int, parts: int) -> ResticFailed | None:
+    try:
+        repository.restic(which).run(["check", "--quiet", "--no-lock", f"--read-data-subset={part}/{parts}"])
+    except ResticFailed as error:
+        return error
+    return None
+
+
+def _record(
+    restic: ResticProgram, older: t.Sequence[t.Mapping[str, t.Any]], parts: int, serial: int, directory: Path
+) -> None:
+    (directory / "reading").write_text(f"{serial}\n", encoding="utf-8")
+    tags = f"{TAG},version={VERSION},parts={parts},serial={serial}"
+    restic.run(["backup", "--quiet", "--force", "--tag", tags, "--", "reading"], directory=directory)
+    with contextlib.suppress(SwarmError):  # append-only, or locked. Only the highest serial counts
+        restic.forget([each["id"] for each in older], prune=False, wait=False)

@@ -1,0 +1,224 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Divide a recovery point into test restores, one for each task that has a check command. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import posixpath
+import re
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import names_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, Use
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
+    ImageStep,
+    SnapshotStep,
+    Target,
+    dumping_service,
+    saved_image,
+    snapshot_step,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import (
+    Command,
+    check_command,
+    scratch_environment,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+
+@dataclasses.dataclass(frozen=True)
+class MountStep:
+    kind: str
+    source: str
+    target: str
+    subpath: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class TrialStep:
+    snapshots: list[int]
+    check: str = ""
+    image: str = ""
+    user: str = ""
+    mounts: list[MountStep] = dataclasses.field(default_factory=list)
+    environment: dict[str, str] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass
+class VerifySteps:
+    """The options of swarm_data_verify for one recovery point."""
+
+    snapshots: list[SnapshotStep]
+    images: list[ImageStep]
+    trials: list[TrialStep]
+
+
+@dataclasses.dataclass(frozen=True)
+class Trial:
+    """Copies of one node that are restored together."""
+
+    copies: list[Copy]  #: those that get its result
+    service: str = ""  #: whose check command runs; empty if none does
+    refusal: str = ""  #: why it cannot be tried. It then has no step
+
+
+@dataclasses.dataclass(frozen=True)
+class _Mount:
+    copy: Copy
+    target: str
+    subpath: str
+
+
+CopyKey = tuple[str, str, str]
+
+
+def key_of(copy: Copy) -> CopyKey:
+    return copy.node_id, copy.kind, copy.source
+
+
+def selects(selector: Selector, point: Point, copy: Copy) -> bool:
+    names = (names_of("services", use.service, point.services[use.service].stack) for use in copy.uses)
+    return selector.is_all or selector.names_data(copy.data) or any(map(selector.selects_service, names))
+
+
+class Trials:
+    """The trials that cover the selected copies of a point, or all of them without selectors.
+
+    Attributes:
+        steps: Has a step for each trial without a refusal, in the same order.
+    """
+
+    def __init__(self, play: Play, point: Point, selectors: t.Sequence[Selector]) -> None:
+        self._play, self._point = play, point
+        self._by_snapshot: dict[tuple[str, str], list[Copy]] = collections.defaultdict(list)
+        by_node = collections.defaultdict(list)
+        for copy in point.copies:
+            self._by_snapshot[copy.node_id, copy.snapshot].append(copy)
+            by_node[copy.node_id].append((copy.path, copy))
+        self._paths = {node_id: PathIndex(copies) for node_id, copies in by_node.items()}
+        self._positions: dict[tuple[str, str], int] = {}
+        self.trials: list[Trial] = []
+        self.steps = VerifySteps([], list(map(ImageStep.of, point.images)), [])
+
+        wanted = [copy for copy in point.copies if not selectors or any(selects(one, point, copy) for one in selectors)]
+        self._add_checks(set(map(key_of, wanted)))
+        checked = {key_of(copy) for trial in self.trials for copy in trial.copies}
+        unchecked = collections.defaultdict(list)
+        for copy in wanted:
+            if key_of(copy) not in checked:
+                unchecked[copy.snapshot].append(copy)
+        for copies in unchecked.values():
+            self._add(Trial(copies), copies, TrialStep([]))
+
+    def _add_checks(self, wanted: t.AbstractSet[CopyKey]) -> None:
+        mounted = collections.defaultdict(list)
+        for copy in self._point.copies:
+            for use in copy.uses:
+                mounted[copy.node_id, use.service].append((copy, use))
+        for (dummy, service), mounts in mounted.items():
+            for task in _by_task(mounts):
+                if any(key_of(copy) in wanted for copy, dummy in task):
+                    command = check_command(self._play, self._point, service, self._environment(service, task))
+                    if command:
+                        self._add_check(service, command, task)
+
+    def _add_check(self, service: str, command: Command, task: t.Sequence[tuple[Copy, Use]]) -> None:
+        copies = [copy for copy, dummy in task]
+        if command.refusal:
+            self.trials.append(Trial(copies, service, command.refusal))
+            return
+        mounts = self._mounts(task)
+        step = TrialStep(
+            [],
+            check=command.script,
+            image=_image(self._point, service, copies[0].node_id),
+            user=command.user,
+            mounts=[MountStep(each.copy.kind, each.copy.source, each.target, each.subpath) for each in mounts],
+            environment=command.environment,
+        )
+        self._add(Trial(copies, service), [each.copy for each in mounts], step)
+
+    def _mounts(self, task: t.Sequence[tuple[Copy, Use]]) -> list[_Mount]:
+        """What a task saw. Where one copy lay inside another, the inner one has the data."""
+        by_target: dict[str, _Mount] = {}
+        # What is mounted on a directory hides its content, so outer mounts come first.
+        for copy, use in sorted(task, key=lambda pair: pair[1].target.rstrip("/").count("/")):
+            target, mount = posixpath.normpath(use.target), _Mount(copy, use.target, use.subpath)
+            for hidden in [each for each in by_target if each.startswith(f"{target}/")]:
+                del by_target[hidden]
+            by_target[target] = mount
+            if not copy.path:
+                continue
+            paths, top = self._paths[copy.node_id], posixpath.normpath(posixpath.join(copy.path, use.subpath))
+            holder = max([*paths.above(top), *paths.at(top)], key=lambda each: len(each.path))
+            if holder.path != copy.path:
+                by_target[target] = _Mount(holder, use.target, top[len(holder.path) + 1 :])
+            for inner in paths.below(top):
+                inner_target = posixpath.join(target, posixpath.relpath(inner.path, top))
+                by_target[inner_target] = _Mount(inner, inner_target, "")
+        return list(by_target.values())
+
+    def _environment(self, service: str, mounts: t.Sequence[tuple[Copy, Use]]) -> dict[str, str] | None:
+        """The same for the restore command of a service and for its check."""
+        dumped = [use.target for copy, use in mounts if copy.method == "dump" and use.service == service]
+        if dumped:
+            return scratch_environment(self._play, self._point, service, min(dumped))
+        return self._point.services[service].environment
+
+    def _add(self, trial: Trial, needed: t.Sequence[Copy], step: TrialStep) -> None:
+        try:
+            positions = sorted({self._position(copy) for copy in needed})
+        except Refused as error:
+            self.trials.append(dataclasses.replace(trial, refusal=str(error)))
+            return
+        self.trials.append(trial)
+        self.steps.trials.append(dataclasses.replace(step, snapshots=positions))
+
+    def _position(self, copy: Copy) -> int:
+        """That of its snapshot among the steps. Raises Refused."""
+        key = (copy.node_id, copy.snapshot)
+        if key not in self._positions:
+            self.steps.snapshots.append(self._snapshot_step(self._by_snapshot[key]))
+            self._positions[key] = len(self.steps.snapshots) - 1
+        return self._positions[key]
+
+    def _snapshot_step(self, copies: t.Sequence[Copy]) -> SnapshotStep:
+        """A dump is restored with all its volumes, even if a trial mounts only one. Raises Refused."""
+        targets = [Target(copy, "", copy.source) for copy in copies]
+        service = dumping_service(self._point, copies[0])
+        if not service:
+            return snapshot_step(self._play, self._point, targets)
+        environment = self._environment(service, [(copy, use) for copy in copies for use in copy.uses])
+        step = snapshot_step(self._play, self._point, targets, {} if environment is None else {service: environment})
+        return dataclasses.replace(step, image=_image(self._point, service, copies[0].node_id))
+
+
+def _by_task(mounts: t.Sequence[tuple[Copy, Use]]) -> list[list[tuple[Copy, Use]]]:
+    """Divide the mounts of a service on one node. Its tasks share those whose name does not depend on the task."""
+    shared, own = [], collections.defaultdict(list)
+    for copy, use in mounts:
+        if ".Task." in use.template:
+            own[_task_in(copy.source, use.template)].append((copy, use))
+        else:
+            shared.append((copy, use))
+    return [[*shared, *each] for each in own.values()] or [shared]
+
+
+def _task_in(source: str, template: str) -> str:
+    """What stands for the task in a name. Use.slots does not tell for data that a task has left behind."""
+    parts = re.split(r"(\{\{.*?\}\})", template.rstrip("/"))
+    pattern = "".join("(.+)" if ".Task." in part else ".+" if "{{" in part else re.escape(part) for part in parts)
+    match = re.fullmatch(pattern, source)
+    return match[1] if match and match.groups() else source
+
+
+def _image(point: Point, service: str, node_id: str) -> str:
+    """A saved image goes by its ID: on the verifying host its tag may be that of another version."""
+    saved = saved_image(point, service, node_id)
+    return saved.id if saved else point.services[service].image

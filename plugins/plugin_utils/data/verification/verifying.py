@@ -1,0 +1,202 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The part of verify_backup that concerns the data of recovery points: what is tried, and what came of it. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
+    ARCHIVE,
+    VerificationRecord,
+    Verified,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import choice_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.trials import (
+    Trial,
+    Trials,
+    VerifySteps,
+    key_of,
+    selects,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+#: Where several trials or hosts have a result for one copy, the first of these counts.
+_WORST_FIRST = ("failed", "untested", "restored", "checked")
+_VERDICTS = {
+    "checked": "verified by its check command",
+    "restored": "restored, not checked",
+    "failed": "NOT GOOD",
+    "untested": "NOT VERIFIED",
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class CopyVerdict:
+    """An entry of `data` in the variable verify_backup_result, and in the statistic."""
+
+    host: str  #: the verifying host
+    cluster_id: str
+    recovery_point: str  #: the one in which the copy was made
+    node_id: str
+    hostname: str
+    kind: str
+    source: str
+    method: str
+    result: str  #: as in TrialResult
+    problem: str
+    limitation: str = ""  #: as in TrialResult
+
+    def __str__(self) -> str:
+        name = f"{self.kind} {self.source} of {self.hostname}{' (LIVE copy)' if self.method == 'live' else ''}"
+        verdict = "would be restored" if self.result == "untested" and not self.problem else _VERDICTS[self.result]
+        line = f"{name} in recovery point {self.recovery_point}, on {self.host}: {verdict}"
+        if self.limitation:
+            return f"{line}, with limits: {self.limitation}"
+        return f"{line}: {self.problem}" if self.problem else line
+
+
+class PointVerification:
+    """The recovery points that one run verifies."""
+
+    def __init__(self, play: Play, chosen: ChosenPoints) -> None:
+        self._play, self._chosen = play, chosen
+        self._selectors = Selector.parse(play.options_for(VerifyBackupOptions).data_select, "verify_backup_data_select")
+        self._points = {each.point.cluster_id: each.point for each in chosen.chosen}
+        self._points.update((f"{each.cluster_id}/{each.id}", each) for each in chosen.passed_over)
+        self._trials = {key: Trials(play, point, self._selectors) for key, point in self._points.items()}
+
+    @property
+    def archives(self) -> dict[str, str]:
+        """What to call each archive, by its path on the controller."""
+        own = (each for each in self._chosen.chosen if each.archive)
+        return {each.archive: f"the archive of recovery point {each.archive_point or each.point.id}" for each in own}
+
+    @property
+    def unmatched(self) -> list[str]:
+        copies = [(point, copy) for point in self._points.values() for copy in point.copies]
+        return [each.text for each in self._selectors if not any(selects(each, *pair) for pair in copies)]
+
+    @property
+    def problems(self) -> list[str]:
+        """What is wrong with the points before anything is restored."""
+        return [*self._chosen.problems, *self._gaps(is_exact=True)]
+
+    def _gaps(self, *, is_exact: bool) -> list[str]:
+        own = (each.point for each in self._chosen.chosen if each.is_exact == is_exact)
+        return [f"Recovery point {point.id} is INCOMPLETE. {failure}" for point in own for failure in point.failures]
+
+    @property
+    def choices(self) -> list[str]:
+        """What the plan of a restore would say of the copies that are tried."""
+        lines = [f"WARNING: {each}" for each in self._gaps(is_exact=False)]
+        for chosen in self._chosen.chosen:
+            lines += choice_lines(self._play, chosen, self._tried(chosen.point.cluster_id))
+        return lines
+
+    def _tried(self, key: str) -> list[Copy]:
+        tried = {key_of(copy) for trial in self._trials[key].trials for copy in trial.copies}
+        return [copy for copy in self._points[key].copies if key_of(copy) in tried]
+
+    def archive_entries(self, path: str, level: str, *, is_good: bool) -> list[tuple[str, Verified]]:
+        """The result of an archive for the record, with the cluster ID. A success is recorded only to clear a failure."""
+        chosen = next(each for each in self._chosen.chosen if each.archive == path)
+        time, point = moment_text(self._play.now), chosen.archive_point or chosen.point.id
+        if is_good and point not in self._chosen.failed_archives:
+            return []
+        result = Verified("", "", ARCHIVE, level, time, point, "checked" if is_good else "failed")
+        return [(chosen.point.cluster_id, result)]
+
+    @property
+    def caveats(self) -> list[str]:
+        """What even a good result does not prove of the copies that are tried."""
+        found = []
+        for key, point in self._points.items():
+            found += dataclasses.replace(point, copies=self._tried(key)).caveats
+        return found
+
+    def steps(self) -> dict[str, VerifySteps]:
+        """By cluster ID. Copies that a restore passes over are under CLUSTER/POINT."""
+        return {cluster_id: own.steps for cluster_id, own in self._trials.items() if own.steps.trials}
+
+    def verdicts(self) -> list[CopyVerdict]:
+        """One for each copy and verifying host. A host that gave no result has verified nothing."""
+        found: list[CopyVerdict] = []
+        for host, outcome in self._play.outcomes("tried", DataVerifyResult).items():
+            items = {item.loop_item(str): item for item in outcome.items}
+            for cluster_id, own in self._trials.items():
+                item = items.get(cluster_id)
+                tried = [trial for trial in own.trials if not trial.refusal]
+                if item and item.value:
+                    results = item.value.trials
+                else:
+                    results = [TrialResult("untested", (item or outcome).cause or "it was not tried")] * len(tried)
+                refused = [(trial, TrialResult("untested", trial.refusal)) for trial in own.trials if trial.refusal]
+                found += _verdicts(host, self._points[cluster_id], [*zip(tried, results), *refused])
+        # A good copy that is mounted beside a suspect one is tried twice. Its first result counts.
+        unique: dict[CopyVerdict, CopyVerdict] = {}
+        for each in found:
+            unique.setdefault(dataclasses.replace(each, result="", problem="", limitation=""), each)
+        return list(unique.values())
+
+
+def _verdicts(host: str, point: Point, results: t.Sequence[tuple[Trial, TrialResult]]) -> t.Iterator[CopyVerdict]:
+    by_copy = collections.defaultdict(list)
+    for trial, result in results:
+        for copy in trial.copies:
+            by_copy[key_of(copy)].append((trial, result))
+    for copy in point.copies:
+        own = by_copy[key_of(copy)]
+        if own:
+            yield _verdict(host, point, copy, *min(own, key=lambda pair: _WORST_FIRST.index(pair[1].result)))
+
+
+def _verdict(host: str, point: Point, copy: Copy, trial: Trial, result: TrialResult) -> CopyVerdict:
+    return CopyVerdict(
+        host=host,
+        cluster_id=point.cluster_id,
+        recovery_point=copy.point or point.id,
+        node_id=copy.node_id,
+        hostname=point.hostname(copy.node_id),
+        kind=copy.kind,
+        source=copy.source,
+        method=copy.method,
+        result=result.result,
+        problem=f"service {trial.service}: {result.problem}" if trial.service and result.problem else result.problem,
+        limitation=result.limitation,
+    )
+
+
+def headline(verdicts: t.Sequence[CopyVerdict]) -> str:
+    checked, restored = (sum(each.result == result for each in verdicts) for result in ("checked", "restored"))
+    if restored and not checked:
+        return f"{restored} of {len(verdicts)} copies of data restored, without a check command"
+    line = f"{checked} of {len(verdicts)} copies of data verified"
+    return f"{line}, {restored} restored but not checked" if restored else line
+
+
+def records_of(
+    verdicts: t.Iterable[CopyVerdict], now: float, archives: t.Iterable[tuple[str, Verified]] = ()
+) -> list[VerificationRecord]:
+    """The results that say something about the backups, by swarm."""
+    entries = collections.defaultdict(list)
+    for cluster_id, entry in archives:
+        entries[cluster_id].append(entry)
+    # The worst result of a copy comes last, and replaces the others.
+    for each in sorted(verdicts, key=lambda each: _WORST_FIRST.index(each.result), reverse=True):
+        if each.result != "untested":
+            result: t.Any = each.result
+            entry = Verified(
+                each.node_id, each.hostname, each.kind, each.source, moment_text(now), each.recovery_point, result
+            )
+            entries[each.cluster_id].append(entry)
+    return [VerificationRecord(cluster_id, []).updated(own) for cluster_id, own in entries.items()]

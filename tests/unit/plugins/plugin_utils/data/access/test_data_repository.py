@@ -1,0 +1,164 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import stat
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
+
+S3 = {"repository": "s3:https://s3.example.org/bucket", "password": "correct horse"}
+
+
+@pytest.mark.parametrize("typed", ["/srv/data", "/srv/data/", " '/srv/data'\n", "data", "~/data"])
+def test_a_path_is_a_directory_that_keeps_14_points(typed, monkeypatch):
+    monkeypatch.setattr("os.getcwd", lambda: "/srv")
+    monkeypatch.setenv("HOME", "/srv")
+    found = Repository.parse(typed)
+    assert (found.location, found.is_directory, found.initialize) == ("/srv/data", True, True)
+    assert found.keep == {"keep_last": 14}
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        {"repository": "s3:host/bucket", "password": "a, b", "keep_daily": 7, "initialize": True, "directory": None},
+        '{"repository": "s3:host/bucket", "password": "a, b", "keep_daily": 7, "initialize": true}',
+        "{'repository': 's3:host/bucket', 'password': 'a, b', 'keep_daily': '7', 'initialize': 'yes'}",
+        {
+            "environment": {"RESTIC_REPOSITORY": "s3:host/bucket", "RESTIC_PASSWORD": "a, b"},
+            "keep_daily": 7,
+            "initialize": "true",
+        },
+    ],
+    ids=["YAML", "-e", "INI", "environment"],
+)
+def test_the_forms_of_a_dictionary(typed):
+    found = Repository.parse(typed)
+    assert (found.location, found.password, found.keep) == ("s3:host/bucket", "a, b", {"keep_daily": 7})
+    assert (found.is_directory, found.initialize, found.environment) == (False, True, {})
+
+
+def test_files_are_read_on_the_controller(tmp_path):
+    (tmp_path / "place").write_text("rest:https://host/swarm\n")
+    (tmp_path / "password").write_bytes(b"\xef\xbb\xbfhunter2\r\n")
+    found = Repository.parse({"repository_file": str(tmp_path / "place"), "password_file": str(tmp_path / "password")})
+    assert (found.location, found.password, found.initialize) == ("rest:https://host/swarm", "hunter2", False)
+
+
+@pytest.mark.parametrize(
+    ("typed", "cause"),
+    [
+        (None, "not set"),
+        ("", "not set"),
+        (["/srv/hunter2"], "neither a path nor"),
+        ("rest:https://me:hunter2@host/", "no password"),
+        ({"password": "hunter2"}, "names no place"),
+        ({**S3, "directory": "/srv"}, "more than one way: directory, repository"),
+        ({"directory": "/srv", "pasword": "hunter2"}, "no key pasword"),
+        ({"repository": "https://me:hunter2@host/", "password": "hunter2"}, "not the address of a backend"),
+        ({**S3, "password": "hunter2", "password_file": "/etc/x"}, "more than one way: password, password_file"),
+        ({"directory": "/srv", "environment": {"RESTIC_PASSWORD_COMMAND": "echo hunter2"}}, "PASSWORD_COMMAND"),
+        ({**S3, "environment": ["AWS_SECRET_ACCESS_KEY=hunter2"]}, "not a dictionary"),
+        ({**S3, "timeout": "1h"}, "timeout is no number"),
+        ({**S3, "keep_last": "all"}, "keep_last"),
+        # None of these may become the name of a directory below the working directory.
+        ("{repository: s3:host/bucket, password: hunter2}", "not valid JSON"),
+        ('{"repository": "s3:host/bucket", "password": "hunter2"', "not valid JSON"),
+        ('{"directory":', "not valid JSON"),
+        ("https://me:hunter2@host/bucket", "looks like an address"),
+        ("me@host:/srv/data", "looks like an address"),
+        ({"directory": "s3:host/bucket"}, "looks like an address"),
+    ],
+)
+def test_bad_input_is_refused_without_its_secrets(typed, cause):
+    with pytest.raises(Refused, match=cause) as refused:
+        Repository.parse(typed)
+    assert "hunter2" not in str(refused.value)
+
+
+def test_it_prints_without_secrets():
+    found = Repository.parse({"repository": "rest:https://me:hunter2@host/", "password": "hunter2"})
+    assert "hunter2" not in f"{found} {found!r}"
+
+
+@pytest.mark.parametrize(
+    ("location", "address"),
+    [
+        ("s3:host/bucket", "s3:host/bucket/points"),
+        ("rest:http://host:8000/", "rest:http://host:8000/points"),
+        ("sftp:me@host:", "sftp:me@host:points"),
+        ("b2:bucket", "b2:bucket:points"),
+        ("b2:bucket:swarm", "b2:bucket:swarm/points"),
+        ("azure:container", "azure:container:/points"),
+        ("gs:bucket:/", "gs:bucket:/points"),
+    ],
+)
+def test_addresses_have_the_syntax_of_their_backend(location, address):
+    assert Repository.parse({**S3, "repository": location}).address(POINTS) == address
+
+
+def test_nodes_get_the_derived_password_only():
+    """Stored repositories depend on it. The value is from: openssl kdf -keylen 32 -kdfopt 'pass:correct horse'
+    -kdfopt 'salt:quorate.swarm volumes' -kdfopt n:32768 -kdfopt r:8 -kdfopt p:1 SCRYPT
+    """
+    environment = {"RESTIC_PASSWORD": "correct horse", "AWS_ACCESS_KEY_ID": 7}
+    found = Repository.parse({"repository": "s3:host/bucket", "environment": environment})
+    assert found.node_options() == {
+        "password": "4bd4fae70f4d998e1a028bb3ab0e08cf7e99b14b3e7051a20288f12efd2917cf",
+        "environment": ["AWS_ACCESS_KEY_ID=7", "RESTIC_REPOSITORY=s3:host/bucket/volumes"],
+        "transfer_timeout": 21600,
+        "limit_upload": 0,
+        "limit_download": 0,
+    }
+
+
+def test_a_generated_password_is_private_and_never_replaced(tmp_path):
+    directory = tmp_path / "new"
+    with pytest.raises(Refused, match="has no recovery points"):
+        Repository.parse(str(directory)).restic(POINTS)
+    Repository.parse(str(directory)).create_directory()
+    first = (directory / "password").read_text().strip()
+    Repository.parse(str(directory)).create_directory()
+    assert Repository.parse(str(directory)).password == first and len(first) > 40
+    assert [stat.S_IMODE(path.stat().st_mode) for path in (directory, directory / "password")] == [0o700, 0o600]
+
+
+def test_no_password_is_generated_for_existing_points(tmp_path):
+    (tmp_path / "points").mkdir()
+    found = Repository.parse(str(tmp_path))
+    found.create_directory()
+    with pytest.raises(Refused, match="Give the password"):
+        found.restic(POINTS)
+
+
+OF_CONTROLLER = {"repository": "s3:host/bucket", "password": "p", "environment": {"A_KEY": "mine", "B_TOKEN": "mine"}}
+
+
+@pytest.mark.parametrize(
+    ("keys", "given"),
+    [
+        ({"node_environment": {"A_KEY": "theirs"}}, ["A_KEY=theirs", "RESTIC_REPOSITORY=s3:host/bucket/volumes"]),
+        ({"node_repository": "rest:http://n:x@gate/"}, ["RESTIC_REPOSITORY=rest:http://n:x@gate/volumes"]),
+    ],
+)
+def test_nodes_with_their_own_access_get_nothing_of_the_controllers(keys, given):
+    assert Repository.parse({**OF_CONTROLLER, **keys}).node_options()["environment"] == given
+
+
+@pytest.mark.parametrize(
+    ("keys", "cause"),
+    [
+        ({"repository": "rest:http://me:mine@host/", "node_environment": {"A": "b"}}, "Set node_repository too"),
+        ({"repository": None, "directory": "/srv", "node_environment": {"A": "b"}}, "without credentials"),
+        ({"node_environment": {}}, "node_environment is empty"),
+        ({"node_repository": ""}, "node_repository is empty"),
+    ],
+)
+def test_access_for_nodes_that_would_not_keep_the_controllers_apart_is_refused(keys, cause):
+    with pytest.raises(Refused, match=cause):
+        Repository.parse({**OF_CONTROLLER, **keys})

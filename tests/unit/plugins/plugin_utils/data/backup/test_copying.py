@@ -1,0 +1,99 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies with real restic and rclone. tests/plans/test_point_copies.py has the decisions."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import http.client
+import shutil
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rclone_remote import remote_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import relaying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import address_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.tests.unit.released_repository import (
+    NARROW,
+    WHOLE,
+    as_a_node,
+    recorded_tree,
+    tree_of,
+    unpacked,
+)
+
+pytestmark = pytest.mark.skipif(not all(map(shutil.which, ("restic", "rclone"))), reason="needs restic and rclone")
+
+
+def update(main, cluster_id, entry, directory, check_mode=False):
+    source = copying.Source(Catalog(main), cluster_id, "", lambda: str(directory))
+    settings = Settings({"swarm_data_copies": [entry]}, lambda value: value)
+    (outcome,) = copying.update_copies(source, settings, takes_all=False, check_mode=check_mode).copies
+    return outcome
+
+
+def test_the_points_of_release_1_0_0_are_copied_and_read_through_the_relay(tmp_path, monkeypatch):
+    monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
+    main = unpacked(tmp_path)
+    outcome = update(main, Catalog(main).listed()[0].cluster_id, str(tmp_path / "copy"), tmp_path)
+    assert (outcome.problems, outcome.copied) == ([], [NARROW, WHOLE])
+    shutil.rmtree(main.location)
+
+    copy = Catalog(Repository.parse(str(tmp_path / "copy")))
+    (notes,) = (each for each in copy.read(copy.listed()[1]).copies if each.source == "notes")
+    with relaying(copy.repository, "word") as relay:
+        as_a_node(copy.repository, address_of(relay.port, "word")).restore_tree(notes.snapshot, tmp_path / "restored")
+    assert tree_of(tmp_path / "restored" / notes.entry) == recorded_tree(WHOLE, "notes")
+
+
+def test_the_relay_passes_on_only_reads_of_the_volumes_with_its_password(tmp_path):
+    with relaying(unpacked(tmp_path), "word") as relay:
+
+        def status(verb, path, login=b"node:word"):
+            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", relay.port)) as connection:
+                connection.request(verb, path, headers={"Authorization": f"Basic {base64.b64encode(login).decode()}"})
+                return connection.getresponse().status
+
+        assert [status("GET", "/config"), status("GET", "/config", b"node:guess")] == [200, 401]
+        assert [status("GET", "/../points/config"), status("GET", f"/data/{'0' * 64}")] == [404, 404]
+        assert [status("DELETE", "/config"), status("POST", f"/locks/{'0' * 64}")] == [501, 501]
+
+
+@pytest.mark.parametrize(
+    ("address", "key", "warnings"),
+    [
+        ("s3:host/second", "other", []),
+        ("s3:host/second", "same", ["same credentials"]),
+        ("b2:far", "other", ["cannot relay"]),
+    ],
+)
+def test_a_copy_that_would_not_serve_its_purpose_is_named(tmp_path, monkeypatch, address, key, warnings):
+    monkeypatch.setattr(Catalog, "prepare", lambda catalog, check_mode: False)
+    main = Repository.parse({"repository": "s3:host/first", "password": "p", "environment": {"ACCESS_KEY": "same"}})
+    entry = {"repository": address, "password": "p", "environment": {"ACCESS_KEY": key}}
+    lines = update(main, "blue", entry, tmp_path, check_mode=True).lines
+    assert all(words in line for words, line in zip(warnings, lines, strict=True))
+
+
+@pytest.mark.parametrize(
+    ("address", "path", "settings"),
+    [
+        ("s3:http://host:9000/bucket/a", "bucket/a/volumes", {"ENDPOINT": "http://host:9000"}),
+        ("s3:host/bucket", "bucket/volumes", {"ENDPOINT": "https://host"}),
+        ("s3:s3.amazonaws.com/bucket", "bucket/volumes", {"PROVIDER": "AWS", "ENDPOINT": None}),
+        ("s3:s3.eu-west-1.amazonaws.com/bucket", "bucket/volumes", {"REGION": "eu-west-1"}),
+        ("sftp:me@host:/srv/a", "/srv/a/volumes", {"USER": "me", "HOST": "host"}),
+        ("sftp://me@host:2222//srv/a", "/srv/a/volumes", {"PORT": "2222"}),
+        ("sftp://me@host/a", "a/volumes", {"USER": "me"}),
+    ],
+)
+def test_the_forms_of_addresses_in_restics_manual_are_translated_for_rclone(address, path, settings):
+    remote = remote_of(Repository.parse({"repository": address, "password": "p"}), "volumes")
+    assert remote.path == f"backend:{path}"
+    assert {name: remote.environment.get(f"RCLONE_CONFIG_BACKEND_{name}") for name in settings} == settings

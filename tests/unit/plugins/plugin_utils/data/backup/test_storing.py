@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recovery points in a directory, with real restic."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import shutil
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import (
+    DATA_TAG,
+    SEALING_TAG,
+    DataSnapshots,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, created_of, tags_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.pruning import SoundPoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, Inventory
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
+
+pytestmark = pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")
+
+
+def store(repository, day, directory):
+    identifier, restic = f"2026010{day}T000000Z", repository.restic(VOLUMES)
+    (directory / "rows").write_text(f"day {day}")
+    tags = ",".join([DATA_TAG, SEALING_TAG, *tags_of("blue", identifier)])
+    summary = restic.read(["backup", "--json", "--quiet", f"--tag={tags}", str(directory / "rows")]).splitlines()[-1]
+    copy = dataclasses.replace(copy_of("db", "w1"), snapshot=json.loads(summary)["snapshot_id"], lineage="db")
+    point = dataclasses.replace(
+        point_of(copy), id=identifier, created=created_of(identifier), archive=None, ledger=Ledger()
+    )
+    return storing.store(Catalog(repository), point, None, directory)
+
+
+def test_retention_waits_until_a_skipped_point_can_be_read_again(tmp_path, monkeypatch):
+    """restic skips a damaged snapshot file, and exits with 0."""
+    monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
+    repository = Repository.parse({"directory": str(tmp_path / "data"), "keep_last": 1})
+    storing.open_repository(Catalog(repository), [], check_mode=False)
+    first = store(repository, 1, tmp_path).point
+    (file,) = (tmp_path / "data/points/snapshots").iterdir()
+    whole = file.read_bytes()
+    file.chmod(0o600)
+    file.write_bytes(whole[:100])
+    shutil.rmtree(tmp_path / "cache")
+
+    second = store(repository, 3, tmp_path)
+    assert f"restic cannot read points/snapshots/{file.name}" in second.retention_problem
+    assert repository.restic(VOLUMES).read(["dump", first.copies[0].snapshot, str(tmp_path / "rows")]) == b"day 1"
+
+    file.write_bytes(whole)
+    shutil.rmtree(tmp_path / "cache")
+    third = store(repository, 5, tmp_path)
+    assert (third.removed, third.retention_problem) == ([second.point.id, first.id], "")
+    assert [len(list((tmp_path / "data" / part / "snapshots").iterdir())) for part in ("points", "volumes")] == [1, 2]
+
+
+@pytest.mark.parametrize("newest_lacks", ["data", "completeness"])
+def test_a_point_with_a_damaged_manifest_never_counts_as_the_last_copy(tmp_path, monkeypatch, newest_lacks):
+    ids = [f"2026010{day}T000000Z" for day in (4, 3, 2, 1)]
+    listed = [ListedPoint(each, "blue", True, f"manifest-{each}", "last1", "same", 1) for each in ids]
+    newest, damaged, whole, oldest = listed
+    if newest_lacks == "completeness":
+        listed[0] = dataclasses.replace(newest, is_complete=False)
+    stored = ids[1:] if newest_lacks == "data" else ids
+    snapshots = DataSnapshots({"id": f"data-{each}", "tags": [DATA_TAG, *tags_of("blue", each)]} for each in stored)
+    reads = []
+
+    def read(catalog, point):
+        reads.append(point)
+        if point == damaged:
+            raise BadArchive("read the manifest", "its pack is damaged", "Choose another recovery point")
+        return point_of(dataclasses.replace(copy_of("db", "w1"), lineage="db"))
+
+    monkeypatch.setattr(Catalog, "read", read)
+    catalog = Catalog(Repository.parse({"directory": str(tmp_path / "data")}))
+    sound = SoundPoints(catalog, Inventory(listed, snapshots, []), listed, Judgement())
+    assert [each for each in sound.contents if each.is_complete] == [whole, oldest]
+    assert oldest not in reads

@@ -1,0 +1,95 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The recovery points of release 1.1.0, their copy and the records beside them open whole, with real restic."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.reading import read_next_part
+from ansible_collections.quorate.swarm.tests.unit.released_repository import (
+    as_a_node,
+    expected_of,
+    recorded_tree,
+    tree_of,
+    unpacked,
+)
+
+pytestmark = pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")
+
+EXPECTED = expected_of("1.1.0")
+WHOLE, NARROW, INCOMPLETE = EXPECTED["points"]
+
+
+@pytest.fixture(scope="module")
+def catalog(tmp_path_factory):
+    return Catalog(unpacked(tmp_path_factory.mktemp("released"), "1.1.0"))
+
+
+@pytest.fixture(scope="module")
+def listed(catalog):
+    return catalog.listed()
+
+
+def fields_of(value, path=()):
+    """Each plain value of a JSON document, with its path."""
+    if isinstance(value, (dict, list)):
+        items = value.items() if isinstance(value, dict) else enumerate(value)
+        return {field for key, inner in items for field in fields_of(inner, (*path, key))}
+    return {(path, value)}
+
+
+def restored_tree(catalog, point, source, directory):
+    (copy,) = [each for each in point.copies if each.source == source]
+    as_a_node(catalog.repository).restore_tree(copy.snapshot, directory)
+    return tree_of(directory / copy.entry)
+
+
+def test_each_point_is_listed_with_its_state_and_series(listed):
+    found = [(each.id, each.is_complete, each.series) for each in listed]
+    assert found == [(INCOMPLETE, False, "all"), (NARROW, True, "hourly24"), (WHOLE, True, "all")]
+
+
+def test_no_field_of_a_manifest_is_lost(catalog, listed):
+    for each in listed:
+        stored = json.loads(catalog.repository.restic("points").read(["dump", each.snapshot, "/manifest.json"]))
+        assert stored["version"] == 2
+        assert not fields_of(stored) - fields_of(encode(catalog.read(each)))
+
+
+def test_latest_has_the_files_of_the_incomplete_point_and_the_last_dump(catalog, tmp_path):
+    latest = history.read_chosen(catalog, history.Wanted("latest"), []).point
+    origins = {copy.source: copy.point or latest.id for copy in latest.copies}
+    assert origins == {"notes": INCOMPLETE, "/srv/uploads": INCOMPLETE, "ledger": WHOLE}
+    assert restored_tree(catalog, latest, "/srv/uploads", tmp_path) == recorded_tree(
+        INCOMPLETE, "/srv/uploads", EXPECTED
+    )
+
+
+def test_the_verification_is_remembered(catalog):
+    record = VerificationStore(catalog.repository).read(EXPECTED["cluster_id"])
+    found = {each.source: (each.point, each.result) for each in record.volumes}
+    assert found == {"notes": (WHOLE, "checked"), "ledger": (WHOLE, "checked"), "/srv/uploads": (WHOLE, "restored")}
+
+
+def test_reading_continues_with_the_next_part(catalog, tmp_path, monkeypatch):
+    """The recorded run reported part 1 of 7."""
+    monkeypatch.delattr("secrets.randbelow")  # which would choose a part if there were no record
+    assert read_next_part(catalog.repository, 7, tmp_path, check_mode=True).part == 2
+
+
+def test_the_copy_has_its_own_series_and_the_same_content(tmp_path):
+    catalog = Catalog(unpacked(tmp_path, "1.1.0", "copy"))
+    (only,) = catalog.listed()
+    assert (only.id, only.is_complete, only.series) == (WHOLE, True, "yearly3")
+    point = catalog.read(only)
+    assert restored_tree(catalog, point, "notes", tmp_path / "notes") == recorded_tree(WHOLE, "notes", EXPECTED)
+    assert catalog.extract_archive(only, point.archive, tmp_path).name.startswith(f"swarm_{EXPECTED['cluster_id']}_")

@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""restore_data of saved images alone."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import Reported, Statistics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore_data
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, copy_of, data_play, point_of, use
+
+IMAGE = SavedImage("sha256:1", "saved", 1, ["web:latest"], ["web"], ["id-m1", "id-w1"])
+PAGES = copy_of("pages", "w1", use("web", "pages", 1))
+
+
+def play_of(service, *copies, wanted="image/web", **more):
+    results = {"point": {"m1": encode(ChosenPoint(point_of(*copies, images=[IMAGE]), []))}, "staged": {}}
+    return data_play(service, task_results=results, restore_data=[wanted], **more)
+
+
+def planned(*args, **more):
+    """The hosts that load the image, and the nodes of each service that is restarted."""
+    plan = restore_data.plan(play_of(*args, **more))
+    assert all(len(each.images) == 1 and not each.snapshots for each in plan.steps.values())
+    return sorted(plan.steps), [each.nodes for each in plan.services]
+
+
+@pytest.mark.parametrize("wanted", ["image/web", "service/web", "image/*"])
+def test_a_service_that_is_down_starts_on_the_nodes_that_had_its_image(wanted):
+    assert planned(app("web", on=["", ""]), wanted=wanted) == (["m1", "w1"], [["id-m1", "id-w1"]])
+
+
+def test_a_service_with_data_gets_its_image_only_beside_the_data():
+    assert planned(app("web", "pages", on=[""]), PAGES, volumes={"w2": ["pages"]}) == (["w2"], [["id-w2"]])
+
+
+@pytest.mark.parametrize("tasks", [["w1", ""], []])
+def test_what_runs_is_not_stopped_and_what_is_stopped_does_not_start(tasks):
+    assert planned(app("web", on=tasks)) == (["m1", "w1"], [])
+
+
+def test_a_job_does_not_run_again():
+    job = app("web", on=[""])
+    job.service["Spec"]["Labels"]["quorate.swarm.job"] = "true"
+    assert planned(job) == (["m1", "w1"], [])
+
+
+@pytest.mark.parametrize(
+    ("service", "copies", "wanted", "cause"),
+    [
+        (app("web", image="web:2"), [], "image/web", "uses web:2, but .* has web:latest"),
+        (app("db"), [], "image/db", "has none.*image/web"),
+        (app("db"), [], "image/web", "no such service"),
+        (app("web", "pages"), [], "service/web", "has no data of service/web"),
+        (app("web", "pages", on=[""]), [PAGES], "image/web", "volume pages is on no node"),
+    ],
+)
+def test_refusals(service, copies, wanted, cause):
+    with pytest.raises(Refused, match=cause):
+        planned(service, *copies, wanted=wanted)
+
+
+@pytest.mark.parametrize("has_crashed", [False, True])
+def test_a_service_that_crashes_after_its_start_is_not_running_again(has_crashed):
+    play = play_of(app("web", on=[""]))
+    play.register("plan", {"m1": {**restore_data.plan(play).result_fields(), "steps": {}}})
+    play.register("started", {"m1": {"changed": True, "services": ["web"]}})
+    problems = [Reported("blue", "service_below_replicas", "web", "web", "0 of 1", "", True)] * has_crashed
+    play.register(
+        "applications", {"m1": {"ansible_stats": {"data": {"quorate_applications": encode(Statistics(problems))}}}}
+    )
+    assert ("Running again: web" in restore_data.report(play).lines) is not has_crashed

@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import BindSource, Ledger
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.tests.unit import hosts
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, fresh, point_of, use
+
+DB = copy_of("db", "w1", use("db", "db", 1), method="dump")
+
+
+def planned(point, nodes=None, **task_results):
+    play = hosts.play({name: fresh(name) for name in ("m1", "w1", "w3")}, task_results=task_results)
+    succession = Succession.of(point.nodes, play.infos, nodes or {"w2": "w3"}, "restore_nodes")
+    return DataPlan.of(play, ChosenPoint(point, []), succession, {}), play
+
+
+def test_a_stale_copy_does_not_block_a_host_that_replaces_two_nodes():
+    plan, dummy = planned(point_of(DB, copy_of("db", "w2", use("db", "db")), db="load"), {"w1": "w3", "w2": "w3"})
+    assert [each.snapshot for each in plan.hosts["w3"].snapshots] == ["db@w1"]
+    assert any("swarm_data_from=db=w2" in line for line in plan.lines)
+
+
+@pytest.mark.parametrize("is_proven", [False, True])
+def test_the_plan_says_that_an_old_dump_may_be_short(is_proven):
+    plan, dummy = planned(point_of(dataclasses.replace(DB, is_proven=is_proven), db="load"))
+    assert any("length of the dump of volume db of w1 is unproven" in line for line in plan.lines) is not is_proven
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"ledger": Ledger(), "bind_sources": [BindSource("id-w2", "/srv/{{.Node.Hostname}}.yml", "proxy")]},
+        {"skipped": ["bind mount /srv/w3.yml on w2 (proxy): disposable, shared or read-only"]},
+    ],
+    ids=["version 2", "version 1"],
+)
+def test_the_plan_names_a_bind_source_that_a_host_lacks(fields):
+    point = dataclasses.replace(point_of(), **fields)
+    plan, play = planned(point, data_checked={"w3": {"missing_paths": ["/srv/w3.yml"]}})
+    assert plan.hosts["w3"].required_paths == {"/srv/w3.yml": ["proxy"]}
+    assert "WARNING: w3 lacks /srv/w3.yml" in plan.checked(play).lines[-1] and not plan.has_work(play)
+    plan, play = planned(point, data_checked={"w3": {"failed": True, "msg": "no restic"}})
+    assert plan.checked(play).failures == [] and "were not checked: no restic" in plan.checked(play).lines[-1]
+
+
+def test_a_failed_copy_holds_back_its_service_and_does_not_end_the_run():
+    result = {"data": [{"kind": "volume", "source": "db", "action": "failed", "problem": "No image."}]}
+    plan, play = planned(point_of(DB, db="load"), data_restored={"w1": result})
+    found = plan.restored(play)
+    assert (found.failures, found.held_back) == ([], ["service/db"])
+    assert found.problems[0] == "w1: volume db of db was not restored. No image."
+
+
+def test_the_plan_says_that_an_old_dump_lacks_the_files_of_another_writer():
+    shared = copy_of("db", "w1", use("db", "db", 1), use("web", "db", 1), method="dump")
+    plan, dummy = planned(point_of(shared, db="load"))
+    assert any("db and web write to volume db of w1" in line for line in plan.lines)
+
+
+def test_only_the_copy_that_a_task_used_becomes_the_current_one():
+    alone = copy_of("web", "w2", use("web", "web"))
+    plan, dummy = planned(point_of(DB, copy_of("db", "w2", use("db", "db")), alone, db="load"))
+    chosen = {each.snapshot: each.data[0].chosen for steps in plan.hosts.values() for each in steps.snapshots}
+    assert chosen == {"db@w1": True, "db@w2": False, "web@w2": True}

@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.images import wanted_images
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import Selection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, data_play, swarm_of
+
+OLD, NEW, DIGEST = (f"sha256:{digit * 64}" for digit in "abc")
+
+
+def wanted(reference, images, selector="service/web", **more):
+    play = data_play(app("web", image=reference), images=images, **more)
+    return wanted_images(Selection(swarm_of(play), play.shared), Selector.parse([selector], "swarm_data_images"))
+
+
+@pytest.mark.parametrize(
+    ("reference", "name", "tags"),
+    [
+        ("shop", "shop:latest", ["shop:latest"]),
+        ("docker.io/library/shop:1", "shop:1", ["docker.io/library/shop:1"]),
+        ("localhost:5000/shop", "localhost:5000/shop:latest", ["localhost:5000/shop:latest"]),
+        (f"shop:1@{DIGEST}", f"shop@{DIGEST}", ["shop:1"]),
+        (f"shop@{DIGEST}", f"shop@{DIGEST}", ["shop:sha256-cccccccccccc"]),
+        ("b" * 12, "any:1", []),
+    ],
+)
+def test_an_image_is_found_on_a_node_that_does_not_run_it(reference, name, tags):
+    found = wanted(reference, {"w2": [ImageInfo(OLD, ["shop:0"], []), ImageInfo(NEW, [name], [])]})
+    assert [(each.id, each.tags, each.node_ids) for each in found.images.values()] == [(NEW, tags, ["id-w2"])]
+
+
+def test_each_version_is_saved_once_and_the_running_one_counts():
+    tagged, running = ImageInfo(NEW, ["shop:1"], []), ImageInfo(OLD, [], ["id-web"])
+    found = wanted("shop:1", {"m1": [tagged], "w1": [tagged, running], "w2": [tagged]})
+    assert {key: each.node_ids for key, each in found.images.items()} == {NEW: ["id-m1", "id-w2"], OLD: ["id-w1"]}
+
+
+def test_an_image_that_no_node_has_fails_only_if_it_is_selected():
+    assert wanted("shop:1", {}).failures == ["Could not save image shop:1 of service web: no node has it."]
+    assert wanted("shop:1", {}, "service/db").failures == []
+    assert wanted("shop:1", {}, "service/db", swarm_data_services={"web": {"image": "yes"}}).failures
+
+
+@pytest.mark.parametrize("keeps_digests", [False, True])
+def test_the_classic_image_store_loses_a_digest(keeps_digests):
+    found = wanted(f"shop:1@{DIGEST}", {"w1": [ImageInfo(NEW, [], ["id-web"])]}, keeps_digests=keeps_digests)
+    assert ("--resolve-image never" in found.images[NEW].limitation) is not keeps_digests
+
+
+@pytest.mark.parametrize(("label", "saved"), [({}, {OLD: ["id-w1"]}), ({"image": "false"}, {})])
+def test_the_image_that_makes_a_dump_is_saved_unless_the_service_declines(label, saved):
+    db = app("db", "db", image=f"db:1@{DIGEST}", backup="true", dump="out", restore="in")
+    images = {"w1": [ImageInfo(OLD, [], ["id-db"])], "w2": [ImageInfo(NEW, [f"db@{DIGEST}"], [])]}
+    play = data_play(db, volumes={"w1": ["db"]}, images=images, swarm_data_services={"db": label})
+    found = wanted_images(Selection(swarm_of(play), play.shared), [])
+    assert {key: each.node_ids for key, each in found.images.items()} == saved
+    assert not any(each.limitation for each in found.images.values()) and not found.selected
+
+
+def test_an_image_of_several_services_is_skipped_in_one_line():
+    services = [app(name, image="shop:1") for name in ("api", "web")]
+    play = data_play(*services, images={"w1": [ImageInfo(NEW, ["shop:1"], ["id-api", "id-web"])]})
+    (line,) = wanted_images(Selection(swarm_of(play), play.shared), []).skipped
+    assert line.startswith("image shop:1 (api, web): ")
+
+
+@pytest.mark.parametrize(("label", "warnings"), [({}, 1), ({"image": "false"}, 0)])
+def test_the_image_of_a_dump_that_the_engine_does_not_list_is_a_warning(label, warnings):
+    db = app("db", "db", image="db:1", backup="true", dump="out", restore="in")
+    play = data_play(db, volumes={"w1": ["db"]}, images={}, swarm_data_services={"db": label})
+    found = wanted_images(Selection(swarm_of(play), play.shared), [])
+    assert (len(found.notes), found.failures) == (warnings, [])
+    assert all(word in note for note in found.notes for word in ("db:1", "w1", "image: false", "29.9.0"))

@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Damage in a repository of real restic is located, recorded, and repaired by the printed command."""
+
+from __future__ import annotations
+
+import random
+import shutil
+import subprocess
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.reading import read_next_part
+
+pytestmark = pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")
+HIT, SPARED = "20260101T000000Z", "20260102T000000Z"
+
+
+def store(repository, point, directory):
+    (directory / "file").write_bytes(random.Random(point).randbytes(100_000))
+    tags = f"--tag={DATA_TAG},swarm=blue,point={point}"
+    repository.restic(VOLUMES).run(["backup", "--force", tags, "file"], directory=directory)
+
+
+def test_a_corrupt_pack_is_remembered_until_its_points_are_removed(tmp_path, monkeypatch):
+    monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
+    repository = Repository.parse({"directory": str(tmp_path / "my data"), "password": "it's secret"})
+    Catalog(repository).prepare(check_mode=False)
+    store(repository, HIT, tmp_path)
+    pack = max(tmp_path.glob("my data/volumes/data/*/*"), key=lambda each: each.stat().st_size)
+    store(repository, SPARED, tmp_path)
+    pack.chmod(0o600)
+    pack.write_bytes(bytes(64) + pack.read_bytes()[64:])
+
+    said = read_next_part(repository, 1, tmp_path, check_mode=False).problem
+    assert f"move volumes/data/{pack.parent.name}/{pack.name} out" in said and "secret" not in said
+    damage = DamageCheck(repository).check()
+    assert (damage.corrupt_packs, list(damage.by_point("blue"))) == ([pack.name], [HIT])
+
+    pack.unlink()
+    monkeypatch.setenv("PASSWORD", "it's secret")
+    subprocess.run(["sh", "-c", said.partition("Run on the controller: ")[2]], check=True)
+    assert f"-e remove_points_ids={HIT} " in DamageCheck(repository).check().describe(repository)
+    pruning.remove_points(Catalog(repository), [HIT], ["blue"], check_mode=False)
+    assert not DamageCheck(repository).recorded()

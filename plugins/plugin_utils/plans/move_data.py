@@ -221,7 +221,12 @@ def expected_applications(play: Play) -> Expected:
     planned, present = play.required("moves", MovePlan), recreation.only_swarm(play, ATTEMPTED).view.facts.services
     stopped = (step.move for step in planned.moves if step.move.has_stopped or not step.cancels)
     ids = {each.id for move in stopped for each in move.services if each.is_awaited}
+    # Swarm may notice only during this run that the source is down.
+    stranded = {each.id for step in planned.moves if not step.source.answers for each in step.move.services} - ids
     return Expected(
+        excused_services={
+            each.name: "the source of its move does not answer" for each in present or () if each.id in stranded
+        },
         swarms=[planned.cluster_id],
         services=[each.name for each in present or () if each.id in ids],
         may_have_no_replicas=True,

@@ -156,6 +156,10 @@ def test_damaged_raft_state_over_which_the_engine_panics(scene: Scene) -> None:
         f"systemctl stop docker.socket docker.service && cp -a {STATE} /root/stale && systemctl start docker.service"
     )
     wait_until_healthy(m1)
+    # Only a leader that remembers how far m2 had come makes it panic, so its stop must not cause an election.
+    while ask(m1, "GET", "/nodes/m2")["ManagerStatus"].get("Leader"):
+        m2.run("systemctl reset-failed docker.service && systemctl restart docker.service")
+        wait_until_healthy(m1)
     for number in range(20):
         m1.run(["docker", "config", "create", f"later-{number}", "-"], input="x")
     m2.run(f"systemctl stop docker.socket docker.service && rm -rf {STATE} && mv /root/stale {STATE}")

@@ -26,6 +26,8 @@ pytestmark = pytest.mark.sequence
 
 ROOT = Path(__file__).parents[2]
 SCHEDULE, CHECK = re.findall(r"```console\n(.*?)\n```", (ROOT / "docs/runbooks/schedule.md").read_text(), re.DOTALL)
+# A lab host lacks the programs of a controller for data, so it schedules the default playbook.
+SCHEDULE = SCHEDULE.replace(" -e schedule_playbook=quorate.swarm.backup_data", "")
 AS_OPS = "-e schedule_user=ops -e schedule_program=/home/ops/venv/bin/ansible-playbook"
 VAULT = ["--vault-password-file", "/home/ops/vault-password"]
 INSTALLED = "cat /etc/systemd/system/quorate-* /var/spool/cron/crontabs/* 2>/dev/null; true"

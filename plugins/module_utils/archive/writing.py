@@ -21,7 +21,7 @@ from pathlib import Path
 
 from ..errors import BadArchive
 from ..host.disk import sync_directory
-from ..host.files import chunks_of, sha256_of, told_as
+from ..host.files import sha256_of, sparse_chunks_of, told_as
 from ..moment import moment, moment_text
 from .extraction import UNNEEDED
 from .manifest import MEMBER, SCHEMA, STATE, archive_name, check_manifest
@@ -82,7 +82,11 @@ def _describe(state_dir: Path, paths: t.Iterable[str]) -> dict[str, dict[str, t.
             with open(state_dir / path, "rb", buffering=0) as file:
                 facts = os.fstat(file.fileno())
                 mode = f"{facts.st_mode & 0o777:04o}"
-                described[STATE + path] = {"size": facts.st_size, "sha256": sha256_of(chunks_of(file)), "mode": mode}
+                described[STATE + path] = {
+                    "size": facts.st_size,
+                    "sha256": sha256_of(sparse_chunks_of(file)),
+                    "mode": mode,
+                }
     return described
 
 

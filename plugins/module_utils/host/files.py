@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import glob
 import hashlib
 import os
@@ -22,6 +23,27 @@ _ZEROS = bytes(CHUNK)
 
 def chunks_of(file: t.IO[bytes]) -> t.Iterator[bytes]:
     return iter(lambda: file.read(CHUNK), b"")
+
+
+def sparse_chunks_of(file: t.IO[bytes]) -> t.Iterator[bytes]:
+    """Like chunks_of(), without reading a hole at the end of the file. Most of a copied WAL segment is one."""
+    for chunk in chunks_of(file):
+        yield chunk
+        if is_zeros(chunk) and _only_a_hole_follows(file):
+            position, size = file.tell(), file.seek(0, os.SEEK_END)
+            yield from (_ZEROS[: size - start] for start in range(position, size, CHUNK))
+            return
+
+
+def _only_a_hole_follows(file: t.IO[bytes]) -> bool:
+    try:
+        handle = file.fileno()
+        buffered_until = os.lseek(handle, 0, os.SEEK_CUR)
+        os.lseek(handle, file.tell(), os.SEEK_DATA)
+    except OSError as error:
+        return error.errno == errno.ENXIO
+    os.lseek(handle, buffered_until, os.SEEK_SET)
+    return False
 
 
 def is_zeros(chunk: bytes) -> bool:

@@ -20,7 +20,7 @@ from pathlib import Path
 
 from ..errors import BadArchive
 from ..file_names import NO_WAL, WAL
-from ..host.files import chunks_of, is_zeros
+from ..host.files import is_zeros, sparse_chunks_of
 from ..wait import wait_for
 from .crc32c import crc32c
 from .protobuf import ProtobufError, Region
@@ -208,7 +208,7 @@ def parse_record(record: Region) -> tuple[int, int, bytes]:
 def first_data(file: t.BinaryIO, offset: int) -> int | None:
     """The offset of the first byte from there on that is not zero; None when only zeros follow, as preallocated."""
     file.seek(offset)
-    for chunk in chunks_of(file):
+    for chunk in sparse_chunks_of(file):
         if not is_zeros(chunk):
             return offset + len(chunk) - len(chunk.lstrip(b"\0"))
         offset += len(chunk)

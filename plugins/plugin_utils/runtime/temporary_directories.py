@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import glob
 import os
+import re
 import shutil
 import tempfile
 import time
@@ -17,13 +18,27 @@ from ansible import constants as C
 
 def temporary_directory(name: str = "") -> str:
     """Create a temporary directory, or reuse the one with this name. Ansible removes it when the run ends."""
-    # Remove the directories of killed runs only after a day, because a newer one may belong to a running job.
+    # A newer directory may belong to a job in another container, whose process cannot be seen.
     for leftover in glob.glob(os.path.join(os.path.dirname(C.DEFAULT_LOCAL_TMP), "ansible-local-*", "quorate-swarm-*")):
         with contextlib.suppress(FileNotFoundError):  # its run has ended meanwhile
-            if os.path.getmtime(leftover) < time.time() - 86400:
+            if os.path.getmtime(leftover) < time.time() - 86400 and not _may_be_running(os.path.dirname(leftover)):
                 shutil.rmtree(leftover, ignore_errors=True)
     if not name:
         return tempfile.mkdtemp(prefix="quorate-swarm-", dir=C.DEFAULT_LOCAL_TMP)
     directory = os.path.join(C.DEFAULT_LOCAL_TMP, f"quorate-swarm-{name}")
     os.makedirs(directory, mode=0o700, exist_ok=True)
     return directory
+
+
+def _may_be_running(directory: str) -> bool:
+    """Ansible names the directory of a run ansible-local-PID, with eight random characters (ansible/config/manager.py)."""
+    if directory == C.DEFAULT_LOCAL_TMP:
+        return True
+    match = re.fullmatch(r"ansible-local-(\d{1,9})\w{8}", os.path.basename(directory))
+    if not match:
+        return False
+    try:
+        os.kill(int(match[1]), 0)
+    except OSError:  # it has ended, or its number now belongs to another user
+        return False
+    return True

@@ -15,6 +15,7 @@ action_groups:
     - swarm_bring_back
     - swarm_ca
     - swarm_data_adopt
+    - swarm_data_arrival
     - swarm_data_backup
     - swarm_data_extract
     - swarm_data_handover
@@ -71,6 +72,8 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_info
     swarm_data_adopt:
       action_plugin: quorate.swarm.swarm_info
+    swarm_data_arrival:
+      action_plugin: quorate.swarm.swarm_data_backup
     swarm_data_extract:
       action_plugin: quorate.swarm.swarm_data_backup
     swarm_data_files_info:

@@ -11,14 +11,18 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import tunnel
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.forward import kept_alive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     main_repository,
     repository_in_use,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import NodeAccess, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer_progress import following_node
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
 
 
@@ -32,33 +36,49 @@ class ActionModule(CompatModuleAction, FirstContactAction):
             require_persistent(self._settings(task_vars), options.get("directory", ""))
         elif self._module == "data_extract":
             self._require_answer(task_vars)
-        if options.keys() & {"repository", "environment"} or self._needs_no_repository(options):
+        if self._needs_no_repository(options):
             result = super()._execute(options, task_vars)
+        elif options.keys() & {"repository", "environment"}:
+            with kept_alive(self._connection):
+                result = self._transfer(options, task_vars)
         else:
             choose = main_repository if self._module == "data_backup" else repository_in_use
             repository = choose(self._settings(task_vars))
             register_secret(repository.node_password)
-            result = self._execute_with(repository, options, task_vars)
+            with kept_alive(self._connection):
+                result = self._execute_with(repository, options, task_vars)
         result.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
         return result
 
     def _needs_no_repository(self, options: Json) -> bool:
-        return options.get("state", "restored") not in ("restored", "downloaded") or (
-            self._module == "data_backup" and bool(self._task.check_mode)
-        )
+        if self._module == "data_backup":
+            return bool(self._task.check_mode)
+        further_states = ("saved", "moved") if options.get("in_place") else ()
+        return options.get("state", "restored") not in ("restored", "downloaded", *further_states)
+
+    def _transfer(self, options: Json, task_vars: t.Any) -> Json:
+        def show(line: str) -> None:
+            if not self._task.no_log:
+                self._display.display(printable(f"{self._task.delegate_to or task_vars['inventory_hostname']}: {line}"))
+
+        with following_node(self._connection, show):
+            return super()._execute(options, task_vars)
 
     def _execute_with(self, repository: Repository, options: Json, task_vars: t.Any) -> Json:
-        execute = super()._execute
+        writes = self._module == "data_backup" or (options.get("in_place") and not self._task.check_mode)
+        if options.get("in_place") and repository.is_copy:
+            cause = f"it stores the current data first, and the nodes cannot write to {repository.label}"
+            raise Refused("restore in place", cause, "Give that copy as swarm_data_repository for this run")
 
         def transfer(address: str) -> Json:
-            return execute({**repository.node_options(address), **options}, task_vars)
+            return self._transfer({**repository.node_options(address), **options}, task_vars)
 
         if self._task.delegate_to == "localhost" and not repository.is_directory:  # the nodes' access may not work here
             own = dataclasses.replace(repository, nodes=NodeAccess(repository.location, repository.environment))
-            return execute({**own.node_options(), **options}, task_vars)
+            return self._transfer({**own.node_options(), **options}, task_vars)
         if repository.nodes:
             return transfer("")
         if repository.is_copy:
             return tunnel.relay(repository, self._connection, transfer)
-        through_tunnel = tunnel.upload if self._module == "data_backup" else tunnel.download
+        through_tunnel = tunnel.upload if writes else tunnel.download
         return through_tunnel(Path(repository.location), self._connection, transfer)

@@ -13,9 +13,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.address import LOOPBACK
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import forward
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 
 _RELAY = "relay the data through the controller"

@@ -11,6 +11,7 @@ from pathlib import Path
 from ansible.module_utils.common.validation import check_type_dict
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
@@ -121,7 +122,9 @@ def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool
     point, sheet = decode(Point, args["manifest"], "manifest"), recovery_sheet(args["sheet"], settings)
     takes_all = boolean(settings.get("swarm_prune_all_series"))
     if args["step"] == "copy":
-        source = copying.Source(catalog, point.cluster_id, sheet, temporary_directory)
+        source = copying.Source(
+            catalog, point.cluster_id, sheet, temporary_directory, lambda line: Display().display(printable(line))
+        )
         return copying.update_copies(source, settings, takes_all=takes_all, check_mode=check_mode)
     if check_mode:
         return StoredPoint(point, [])

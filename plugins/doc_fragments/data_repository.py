@@ -26,6 +26,14 @@ options:
     description: Seconds that each upload, download or command in a container may take.
     type: int
     default: 21600
+  stall_timeout:
+    description:
+      - Seconds that a transfer of files may make no progress. V(0) sets no such limit.
+      - With any other value, a transfer that makes progress may take any time. O(transfer_timeout) then limits the time
+        for which a command in a container may neither read nor print.
+    type: int
+    default: 0
+    version_added: 1.2.0
   limit_upload:
     description: Highest rate of uploads in KiB/s. V(0) sets no limit.
     type: int
@@ -86,6 +94,12 @@ options:
             type: str
             default: ""
             version_added: 1.1.0
+          excludes:
+            description: Patterns of the paths that the snapshot lacks. A restore in place leaves them as they are.
+            type: list
+            elements: str
+            default: []
+            version_added: 1.2.0
           network:
             description:
               - The data is network storage. The module mounts such a volume for itself, and refuses a path that is not on a network file system.

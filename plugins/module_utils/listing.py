@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Name the items of a list in a message, without letting a long one flood it."""
+"""Put lists and quantities into words. A long list does not flood its message."""
 
 from __future__ import annotations
 
@@ -18,3 +18,18 @@ def abridged(items: t.Iterable[str], most: int = 5, separator: str = ", ") -> st
 def counted(number: int, noun: str) -> str:
     """A number with a noun whose plural is regular."""
     return f"{number} {noun}{'' if number == 1 else 's'}"
+
+
+def size_text(size: int) -> str:
+    """A number of bytes for people."""
+    for unit, factor in (("TB", 10**12), ("GB", 10**9), ("MB", 10**6)):
+        if size >= factor:
+            return f"{size / factor:.1f} {unit}"
+    return f"{size / 1000:.0f} kB" if size >= 1000 else f"{size} B"
+
+
+def duration_text(seconds: float) -> str:
+    """An estimated duration for people."""
+    if seconds < 100:
+        return f"{seconds:.0f} s"
+    return f"{seconds / 60:.0f} min" if seconds < 6000 else f"{seconds / 3600:.1f} h"

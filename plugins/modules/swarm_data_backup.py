@@ -22,7 +22,7 @@ attributes:
   check_mode:
     support: partial
     details:
-      - It checks that the data exists, but not the repository or the free space.
+      - It checks that the data exists, and estimates the time and the space of each pause. It does not open the repository.
   idempotent:
     support: none
     details:
@@ -36,7 +36,9 @@ options:
     suboptions:
       method:
         description:
-          - V(pause) pauses every container that can write to the group's data, makes a local copy, unpauses, and uploads the copy.
+          - V(pause) stores the group's data as it is at one moment. It uploads the changed files while they are in use. If more
+            change meanwhile, it pauses every container that can write to them for a local copy of these.
+            Small data is copied as a whole during the pause.
           - V(dump) stores the output of O(groups[].dump).
           - V(live) uploads the files while they change. The result may be inconsistent.
         type: str
@@ -116,10 +118,20 @@ options:
   time_limit:
     description:
       - Seconds for all work on this host. V(0) sets no limit.
-      - Dumps run last. Each leaves a share of the remaining time to the later ones, so one that hangs fails alone.
+      - Small data is stored first, then dumps, images and large data. A dump leaves a share of the remaining time to the rest.
     type: int
     default: 0
     version_added: 1.1.0
+  full_copy:
+    description: Read every file, and with V(pause) copy all of them during the pause, instead of only those that have changed.
+    type: bool
+    default: false
+    version_added: 1.2.0
+  reread_days:
+    description: Days after which unchanged files are read again. That does not lengthen a pause. V(0) reads them in every run.
+    type: int
+    default: 30
+    version_added: 1.2.0
   pause_limit:
     description: Seconds that containers may stay paused. A copy that takes longer is abandoned.
     type: int
@@ -186,6 +198,18 @@ unsavable_images:
   version_added: 1.2.0
 added: {description: "Bytes that were new to the repository, before compression.", returned: always, type: int}
 paused: {description: Seconds of the longest pause., returned: always, type: float}
+pauses:
+  description: The names of the C(containers) of each pause, when it C(ended) in seconds since 1970, and its C(seconds).
+  returned: always
+  type: list
+  elements: dict
+  version_added: 1.2.0
+unpaused:
+  description: The sources with the method V(pause) that needed none, because they did not change while they were read.
+  returned: always
+  type: list
+  elements: str
+  version_added: 1.2.0
 notes: {description: "Problems that did not fail the backup, such as an unhealthy container.", returned: always, type: list, elements: str}
 steps: {description: The C(step) and the C(seconds) of each phase., returned: always, type: list, elements: dict}
 """
@@ -221,6 +245,8 @@ ARGUMENTS: dict[str, t.Any] = {
     "tags": {"type": "list", "elements": "str", "default": []},
     "private_paths": {"type": "list", "elements": "path", "default": []},
     "time_limit": {"type": "int", "default": 0},
+    "full_copy": {"type": "bool", "default": False},
+    "reread_days": {"type": "int", "default": 30},
     "pause_limit": {"type": "int", "default": 60},
 }
 

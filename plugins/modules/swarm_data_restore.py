@@ -10,12 +10,13 @@ module: swarm_data_restore
 short_description: Restore volumes, bind mounts and images on a Docker Swarm node from a restic repository
 version_added: 1.0.0
 description:
-  - Downloads every snapshot beside its destination, and then moves the data into place. It never deletes existing data.
+  - Downloads every snapshot beside its destination, and then moves the data into place. It deletes no existing data,
+    except with O(in_place).
   - A wrong password, a missing snapshot, a lack of space and data that is in use are refused before anything is changed.
   - A copy inside another one is authoritative for its part, and each of the two is kept or restored by itself. Of two copies of
     one real path, a dump is used, or else the first.
   - A local file system that is mounted inside a destination stays mounted, and gets its part of the copy.
-  - After an interruption, run it again. It keeps the downloads that were finished.
+  - After an interruption, run it again. It keeps finished downloads, and with restic 0.17 or newer continues those of files.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -33,14 +34,15 @@ options:
       - V(restored) downloads the data and moves it into place.
       - V(downloaded) only downloads it, which is possible while it is in use.
       - V(reserved) only takes or renews the reservation for O(run).
-      - V(moved) moves such downloads into place, and needs no repository.
+      - V(saved) only stores the data that O(in_place) will overwrite.
+      - V(moved) moves such downloads into place. It needs the repository only with O(in_place).
       - V(cleaned) removes the downloads and the records of the progress.
       - V(listed) only returns RV(staged). It searches all volumes, the paths that have been backed up, and O(data).
       - V(reverted) takes back the moves of an unfinished restore for O(data). Its previous data is then in place again.
       - V(discarded) removes the downloads and records that V(listed) finds. Reverted data that was written to is set aside.
       - V(released) only waits until no container uses O(data). Check mode does not wait, and ignores the containers of O(services).
     type: str
-    choices: [restored, downloaded, reserved, moved, cleaned, listed, reverted, discarded, released]
+    choices: [restored, downloaded, reserved, saved, moved, cleaned, listed, reverted, discarded, released]
     default: restored
   data:
     description: Volumes and bind mounts, for the states that need no O(snapshots).
@@ -79,6 +81,34 @@ options:
     type: bool
     default: false
     version_added: 1.1.0
+  in_place:
+    description:
+      - With O(existing=set_aside), store the content of a directory in the repository and overwrite it, which needs no space
+        for a second copy. Dumps, network storage and directories with mounts or other copies in them are still set aside.
+    type: bool
+    default: false
+    version_added: 1.2.0
+  undo_id:
+    description: The ID under which O(in_place) stores the current data, in the form V(20260131T020304Z).
+    type: str
+    version_added: 1.2.0
+  cluster_id:
+    description: The swarm to which that data belongs.
+    type: str
+    version_added: 1.2.0
+  undo:
+    description: An earlier O(undo_id). Each destination then gets the data that was stored under it, instead of its snapshot.
+    type: str
+    default: ""
+    version_added: 1.2.0
+  postponed:
+    description:
+      - IDs of those O(snapshots) that a later call will restore. Parked services are not released on their destinations until then.
+      - A snapshot that shares a path with another one is restored at once.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
   required_paths:
     description: Paths that services mount on this host. RV(missing_paths) has those that do not exist after the restore.
     type: list
@@ -120,7 +150,9 @@ data:
   contains:
     kind: {description: V(volume) or V(bind mount)., type: str}
     source: {description: Its name or path., type: str}
-    action: {description: "V(restored), V(replaced) if it had content, V(kept), or V(failed).", type: str}
+    action: {description: "V(restored), V(replaced) if it had content, V(kept), V(failed), V(overwritten) or V(postponed).", type: str}
+    undo: {description: The O(undo_id) of the overwritten data., type: str, version_added: 1.2.0}
+    was_postponed: {description: Whether an earlier call has postponed it., type: bool, version_added: 1.2.0}
     problem: {description: Why it failed. Empty for other actions., type: str, version_added: 1.1.0}
     set_aside: {description: The volume or path with the previous content. Empty if none was moved., type: str}
 images: {description: Names of the images that were missing., returned: success, type: list, elements: str}
@@ -153,6 +185,7 @@ staged:
     kind: {description: V(volume) or V(bind mount)., type: str}
     source: {description: Its name or path., type: str}
     path: {description: The real path of its content., type: str}
+    undo: {description: The O(undo_id) of a restore in place., type: str, version_added: 1.2.0}
     network: {description: Whether it is network storage., type: bool}
     progress: {description: "V(downloaded), V(moving), V(moved), or V(unused) if there is nothing whole to move.", type: str}
     set_aside: {description: The volume or path for the previous content. Empty before the move and without such content., type: str}
@@ -176,6 +209,7 @@ ARGUMENTS: dict[str, t.Any] = {
             "restored",
             "downloaded",
             "reserved",
+            "saved",
             "moved",
             "cleaned",
             "listed",
@@ -195,13 +229,18 @@ ARGUMENTS: dict[str, t.Any] = {
     "services": {"type": "list", "elements": "str", "default": []},
     "resume": {"type": "bool", "default": False},
     "keep_going": {"type": "bool", "default": False},
+    "in_place": {"type": "bool", "default": False},
+    "undo_id": {"type": "str"},
+    "cluster_id": {"type": "str"},
+    "undo": {"type": "str", "default": ""},
+    "postponed": {"type": "list", "elements": "str", "default": []},
     "required_paths": {"type": "list", "elements": "str", "default": []},
 }
 
 
 def main() -> None:
     options = {**DOCKER, **DAEMON, **WAIT, **REPOSITORY_OPTIONS, **DOWNLOAD_OPTIONS, **RUN_OPTION, **ARGUMENTS}
-    run(restore_data, options)
+    run(restore_data, options, required_if=[("in_place", True, ["undo_id", "cluster_id"])])
 
 
 if __name__ == "__main__":

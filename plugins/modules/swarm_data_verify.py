@@ -87,6 +87,7 @@ trials:
     result:
       description:
         - V(checked) if the check command passed, V(restored) without one, and V(failed) if the restore or the check failed.
+        - V(read) if the data does not fit on this host, and was only downloaded and compared with its hashes.
         - V(untested) in check mode, and if this host lacks the space or the image.
       type: str
     problem: {description: "The cause, with the end of the command's output. Empty if there is none.", type: str}

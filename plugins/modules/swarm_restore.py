@@ -186,6 +186,11 @@ revoked_join_tokens:
   returned: success
   type: list
   elements: str
+guarded_mounts:
+  description: For the source of each mount in the archive, whether parking keeps all its tasks from starting without the data.
+  returned: success
+  type: dict
+  version_added: 1.2.0
 incomplete_services:
   description: Names of the services that had no running task, or a task that waited to run, when the archive was made.
   returned: success

@@ -72,6 +72,7 @@ class Node:
         (self.root / "volumes").mkdir(parents=True)
         self.docker = FakeDocker(directory / "command", monkeypatch)
         self.volumes, self.containers, self.events, self.on_pause = {}, {}, [], lambda state: None
+        self.on_unpause = lambda: None
         self.options = {"docker_host": f"unix://{directory}/none.sock"}
         monkeypatch.setattr(Engine, "call", lambda engine, *request, **more: self._call(*request, **more))
         monkeypatch.setattr(Daemon, "arm", lambda daemon, seconds, undo: self.events.append(f"arm: {'; '.join(undo)}"))
@@ -117,6 +118,8 @@ class Node:
             state.update(Status="paused" if verb == "pause" else "running", Paused=verb == "pause")
             if verb == "pause":
                 self.on_pause(state)
+            else:
+                self.on_unpause()
         return {"State": state}
 
     def _call_volumes(self, method, name, body):

@@ -32,7 +32,7 @@ class MemoryRestic:
     """What the catalog uses of ResticProgram. The snapshots of C(unreadable) are skipped, as restic does."""
 
     def __init__(self):
-        self.stored, self.unreadable, self.reads = {}, set(), 0
+        self.stored, self.unreadable, self.reads, self.verbs = {}, set(), 0, []
 
     def with_timeout(self, seconds):
         return self
@@ -49,6 +49,9 @@ class MemoryRestic:
         tags = set(options[-1].split(",")) if "--tag" in options else set()
         return [each for key, each in self.stored.items() if tags <= set(each["tags"]) and key not in self.unreadable]
 
+    def snapshot_ids(self):
+        return set(self.stored)
+
     def listing(self, *options):
         return Listing(self.snapshots(*options), not self.unreadable, tuple(self.unreadable))
 
@@ -57,6 +60,7 @@ class MemoryRestic:
         return self.stored[words[-2]]["files"][words[-1].lstrip("/")]
 
     def run(self, words, *, directory=None):
+        self.verbs.append(words[0])
         if words[0] == "backup":
             files = {name: (directory / name).read_bytes() for name in words[words.index("--") + 1 :]}
             self.add(words[words.index("--tag") + 1].split(","), files)

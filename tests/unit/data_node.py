@@ -201,7 +201,9 @@ class Copies:
         monkeypatch.setattr(Downloader, "image_problem", lambda dummy, name: "")
         monkeypatch.setattr(DockerCommand, "remove_one_off", lambda dummy: None)
         monkeypatch.setattr(DataRepository, "restores_holes", True)
+        monkeypatch.setattr(DataRepository, "repairs_files", True)
         monkeypatch.setattr(DataRepository, "require_open", lambda dummy: None)
+        monkeypatch.setattr(DataRepository, "snapshot_ids", lambda dummy: set(self.stored))
         monkeypatch.setattr(DataRepository, "missing_snapshots", lambda dummy, ids: set(ids) - set(self.stored))
 
     def tree(self, data, content):

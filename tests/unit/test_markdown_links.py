@@ -99,5 +99,5 @@ def test_readme_links_to_every_topic_page() -> None:
 def test_architecture_names_existing_paths() -> None:
     paths = re.findall(r"`(\w+/[\w/.]*)`", prose(COLLECTION / "docs/architecture.md"))
     assert paths
-    bases = (".", "plugins", "plugins/plugin_utils", "plugins/module_utils")
+    bases = (".", "plugins", "plugins/plugin_utils", "plugins/plugin_utils/data", "plugins/module_utils")
     assert [path for path in paths if not any((COLLECTION / base / path).exists() for base in bases)] == []

@@ -8,6 +8,8 @@ The repository, its password and the credentials of its backend are in the envir
 
 from __future__ import annotations
 
+import contextlib
+import copy
 import dataclasses
 import errno
 import io
@@ -22,8 +24,8 @@ from pathlib import Path
 
 from ..errors import CopyFailed, Refused, SwarmError
 from ..host.children import ending_with_parent
-from ..host.files import chunks_of, sha256_of
-from ..host.time_limit import TimeLimit
+from ..host.files import sha256_of
+from ..host.time_limit import Observer, TimeLimit
 from ..parsing.destinations import parse_repository, without_credentials
 from ..wait import wait_for
 from .vanished_files import only_vanished
@@ -33,11 +35,12 @@ READ_CONFIG = ("cat", "config", "--no-lock")
 #: Seconds to wait while another restic holds the lock. Several swarms may be stored at the same time.
 _LOCK_WAIT = 300
 #: The exit status of restic backup when it has stored a snapshot without some files.
-_INCOMPLETE = 3
+INCOMPLETE = 3
 #: Snapshot IDs for one command: 130 kB, which is half of the smallest limit for arguments (macOS).
 _IDS_AT_ONCE = 2000
 #: Names of variables whose values nobody may see, such as `AWS_SECRET_ACCESS_KEY`.
 _SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
+_ID = re.compile(r"[0-9a-f]{64}")
 _VARIABLES = {
     "repository": "RESTIC_REPOSITORY",
     "repository_file": "RESTIC_REPOSITORY_FILE",
@@ -110,12 +113,12 @@ def masked(message: str, environment: t.Mapping[str, str]) -> str:
     return without_credentials(" ".join(message.split()))
 
 
-def _timed_out(verb: str, status: int, text: str, timeout: float) -> SwarmError:
-    cause = f"it did not finish within {timeout:g} s"
-    remedy = "Check that the backend answers without prompting, or raise timeout"
+def _timed_out(verb: str, status: int, text: str, cause: str) -> SwarmError:
+    setting = "stall_timeout" if "progress" in cause else "timeout"
+    remedy = f"Check that the backend answers without prompting, or raise {setting}"
     if status == -signal.SIGKILL:
         remedy += ". restic had to be killed; to remove any lock that it has left, run: restic unlock"
-    return CopyFailed(f"run restic {verb}", f"{cause}: {text[-800:]}" if text else cause, remedy)
+    return CopyFailed(f"run restic {verb}", f"{cause}: {text[-800:]}" if text else cause, remedy, timed_out=True)
 
 
 def failure(verb: str, status: int, text: str, *, has_vanished: bool = False) -> SwarmError:
@@ -153,15 +156,35 @@ def _not_started(verb: str, error: OSError) -> SwarmError:
 
 
 class ResticProgram:
-    """restic with the environment of one repository. Each command may take `timeout` seconds, and gets `options`."""
+    """restic with the environment of one repository.
 
-    def __init__(self, environment: t.Mapping[str, str], *, timeout: float, options: t.Sequence[str] = ()) -> None:
+    Each command gets `options`. It may take `timeout` seconds, and `stall` seconds without progress unless that is 0.
+    """
+
+    def __init__(
+        self, environment: t.Mapping[str, str], *, timeout: float, options: t.Sequence[str] = (), stall: float = 0
+    ) -> None:
         self._environment = dict(environment)
-        self._timeout, self._options = timeout, options
+        self._timeout, self._options, self._stall = timeout, options, stall
+        self._observe: Observer | None = None
 
     def with_timeout(self, seconds: float) -> ResticProgram:
         """The same repository, with at most so many seconds for each command."""
-        return ResticProgram(self._environment, timeout=min(seconds, self._timeout), options=self._options)
+        other = copy.copy(self)
+        other._timeout = min(seconds, self._timeout)
+        return other
+
+    def with_stall(self, seconds: float) -> ResticProgram:
+        """The same repository, with so many seconds without progress for each command."""
+        other = copy.copy(self)
+        other._stall = seconds
+        return other
+
+    def observed(self, observe: Observer) -> ResticProgram:
+        """The same repository. The function learns the traffic of a running command once a second."""
+        other = copy.copy(self)
+        other._observe = observe
+        return other
 
     def prepare(self, *, initialize: bool, check_mode: bool, probe: t.Sequence[str] = READ_CONFIG) -> bool:
         """See that the repository opens, or create it if that is allowed. Returns whether it was created, or would be."""
@@ -195,16 +218,21 @@ class ResticProgram:
         if words[::2] != ["--tag"] * len(words[1::2]):
             raise ValueError(f"a listing cannot be selected by {' '.join(words)}")
         wanted = [set(tags.split(",")) for tags in words[1::2]]
-        files = self._snapshot_files()
+        files = self.snapshot_ids()
         snapshots = self.snapshots(*(["--no-lock"] if "--no-lock" in options else []))
         unreadable = files.difference(snapshot["id"] for snapshot in snapshots)
         if unreadable:
-            unreadable &= self._snapshot_files()  # another restic may have removed them meanwhile
+            unreadable &= self.snapshot_ids()  # another restic may have removed them meanwhile
         if wanted:
             snapshots = [each for each in snapshots if any(tags.issubset(each.get("tags") or ()) for tags in wanted)]
         return Listing(snapshots, is_whole=not unreadable, unreadable=tuple(sorted(unreadable)))
 
-    def _snapshot_files(self) -> set[str]:
+    def snapshot_ids(self) -> set[str]:
+        """Those of all snapshot files, readable or not. A directory is listed without starting restic."""
+        address = self._environment.get("RESTIC_REPOSITORY", "")
+        if os.path.isabs(address):
+            with contextlib.suppress(OSError):
+                return set(filter(_ID.fullmatch, os.listdir(os.path.join(address, "snapshots"))))
         return set(self.read(["list", "snapshots", "--no-lock"]).decode().split())
 
     def forget(self, snapshots: t.Sequence[str], *, prune: bool = True, wait: bool = True) -> None:
@@ -237,16 +265,18 @@ class ResticProgram:
     ) -> str:
         """Run restic with `source` as its input. Raises RepositoryInUse instead of waiting."""
         with tempfile.TemporaryFile() as errors, self._start(command, source, errors, directory) as process:
-            with TimeLimit(process, self._timeout) as limit:  # restic removes its lock on SIGINT
-                checksum = sha256_of(chunks_of(t.cast("t.IO[bytes]", process.stdout)), output)
+            # restic removes its lock on SIGINT.
+            with TimeLimit(process, self._timeout, self._stall, self._observe) as limit:
+                pipe = t.cast(io.BufferedReader, process.stdout)
+                checksum = sha256_of(iter(lambda: pipe.read1(1 << 20), b""), output)  # each chunk as it arrives
                 status = process.wait()
             errors.seek(0)
             stderr = errors.read().decode(errors="replace")
         text = masked(stderr, self._environment)
         if limit.has_expired:
-            raise _timed_out(command[0], status, text, self._timeout)
+            raise _timed_out(command[0], status, text, limit.problem)
         if status:
-            has_vanished = status == _INCOMPLETE and only_vanished(stderr, directory or Path(os.sep))
+            has_vanished = status == INCOMPLETE and only_vanished(stderr, directory or Path(os.sep))
             error = failure(command[0], status, text, has_vanished=has_vanished)
             if output and output.seekable() and isinstance(error, RepositoryInUse):  # the next attempt starts afresh
                 output.seek(0)

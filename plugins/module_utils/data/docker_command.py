@@ -12,6 +12,7 @@ import contextlib
 import csv
 import dataclasses
 import io
+import math
 import os
 import re
 import shlex
@@ -22,6 +23,7 @@ from ..errors import CopyFailed
 from .freezer import Freezer
 from .image_archive import UNSAVABLE_IMAGE, ImageArchive
 from .programs import Program, output_of, running, started, with_messages
+from .repository import total_seconds
 from .scripts import ENDING_TIME, Script
 from .streams import Delivered
 from .trees import OWN_PREFIX
@@ -50,11 +52,15 @@ class OneOff:
 
 
 class DockerCommand:
-    """The docker command for the engine of a module's options. Each run may take `transfer_timeout` seconds."""
+    """The docker command for the engine of a module's options.
 
-    def __init__(self, params: t.Mapping[str, t.Any]) -> None:
+    Each run may take `seconds`. `transfer_timeout` limits it too, but with `stall_timeout` only its time without
+    progress: a command may be silent for hours while it builds an index.
+    """
+
+    def __init__(self, params: t.Mapping[str, t.Any], seconds: float = math.inf) -> None:
         self._docker = ["docker", *_connection(params)]
-        self._timeout = params["transfer_timeout"]
+        self._timeout, self._stall = min(seconds, total_seconds(params)), params["transfer_timeout"]
 
     def unpause_command(self, container_id: str, freezer: Freezer | None) -> str:
         """A shell command for the dead man's switch.
@@ -85,6 +91,7 @@ class DockerCommand:
             attempted=attempted,
             remedy=remedy,
             timeout=self._timeout,
+            stall=self._stall,
             environment=script.variables,
             pipes=["stdin", "stdout"],
             grace=ENDING_TIME,
@@ -138,6 +145,7 @@ class DockerCommand:
                 attempted=attempted,
                 remedy=remedy,
                 timeout=self._timeout,
+                stall=self._stall,
                 environment=script.variables,
                 pipes=["stdin"],
             ) as program:
@@ -159,7 +167,7 @@ class DockerCommand:
         """Yield an image as a tar stream. Raises CopyFailed at the end of the block, unless the stream was whole."""
         archive, remedy = ImageArchive(), f"Check the free space and the log of the engine. {UNSAVABLE_IMAGE}"
         argv = [*self._docker, "save", "--", image_id]
-        with running(argv, attempted=attempted, remedy=remedy, timeout=self._timeout) as output:
+        with running(argv, attempted=attempted, remedy=remedy, timeout=self._timeout, stall=self._stall) as output:
             yield filter(None, map(archive.feed, _chunks(output)))
         if archive.problem:
             raise CopyFailed(attempted, archive.problem, remedy)
@@ -173,7 +181,9 @@ class DockerCommand:
         """
         archive, remedy = ImageArchive(on_id), "Check the free space and the log of the engine"
         argv = [*self._docker, "load", "--quiet"]
-        with started(argv, attempted=attempted, remedy=remedy, timeout=self._timeout, pipes=["stdin"]) as program:
+        with started(
+            argv, attempted=attempted, remedy=remedy, timeout=self._timeout, stall=self._stall, pipes=["stdin"]
+        ) as program:
             send(lambda chunk: program.input.write(archive.feed(chunk)))
             if archive.problem:
                 raise CopyFailed(attempted, archive.problem, "Choose another recovery point, or pull the image")
@@ -204,7 +214,12 @@ class DockerCommand:
             return ""
 
     def _call(self, *words: str, attempted: str) -> str:
-        return output_of([*self._docker, *words], attempted=attempted, remedy="Check the engine", timeout=self._timeout)
+        return output_of(
+            [*self._docker, *words],
+            attempted=attempted,
+            remedy="Check the engine",
+            timeout=min(self._timeout, self._stall),
+        )
 
 
 def _connection(params: t.Mapping[str, t.Any]) -> list[str]:

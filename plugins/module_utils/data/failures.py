@@ -13,7 +13,7 @@ from ..errors import SwarmError
 _OF_THE_HOST = re.compile(
     r"no space left on device|disk quota exceeded|cannot allocate memory|out of memory|too many open files"
     r"|exec format error|cannot connect to the docker daemon|error during connect|error waiting for container"
-    r"|did not finish within",
+    r"|did not finish within|made no progress",
     re.IGNORECASE,
 )
 _OF_THE_CONNECTION = re.compile(
@@ -38,3 +38,13 @@ def shows_damage(error: SwarmError) -> bool:
     """Whether restic has reached the repository, and has failed on what is stored there."""
     has_exited = error.details.get("status", 0) > 0
     return has_exited and not (_OF_THE_HOST.search(error.cause) or _OF_THE_CONNECTION.search(error.cause))
+
+
+def is_interruption(error: BaseException) -> bool:
+    """Whether a download is worth continuing: it has lost its controller or its connection, or has reached a time limit."""
+    if not isinstance(error, SwarmError):
+        return True
+    is_cut_off = (
+        error.details.get("timed_out") or error.details.get("status", 0) < 0 or _OF_THE_CONNECTION.search(error.cause)
+    )
+    return error.attempted.startswith("run restic") and bool(is_cut_off)

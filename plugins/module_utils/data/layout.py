@@ -97,6 +97,12 @@ class Layout:
         """The innermost requested copy that has a real path."""
         return next((self._owners[each] for each in (path, *path.parents) if each in self._owners), None)
 
+    def stands_alone(self, download: Download) -> bool:
+        """Whether it shares no path with another copy, so that it can be restored by itself."""
+        if any((each.requested is download) != (each.download is download) for each in self.destinations):
+            return False
+        return not any(each.holes or self.owner(each.location.path.parent) for each in download.stagings)
+
     def require_same_approaches(self, staging: Staging) -> None:
         """Raise CopyFailed if a download differs from this host on the way to an inner copy or a mount.
 

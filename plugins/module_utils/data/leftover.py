@@ -35,6 +35,8 @@ class Leftover(Staging):
     @property
     def progress(self) -> Progress:
         """`unused` is a partial download, or a mount for which the snapshot has nothing."""
+        if self.is_taken:
+            return "moving"
         if self.was_moved:
             return "moved"
         if not self.is_ready or self.is_in_place:

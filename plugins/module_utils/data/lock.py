@@ -25,7 +25,7 @@ from ..errors import Refused, TimedOut
 from ..host.daemon import WAITED
 from ..moment import moment_text
 from ..wait import wait_for
-from . import workspace
+from . import progress, workspace
 
 #: The option `run` of the modules that take the lock. With suboptions, ansible-core crashes on a value of another type.
 RUN_OPTION: dict[str, t.Any] = {"run": {"type": "dict"}}
@@ -96,6 +96,7 @@ def exclusive(
         left: Json = {}
         if not check:
             _write(file, record)
+            progress.publish("")
         try:
             yield
             if record and reserve:
@@ -103,6 +104,7 @@ def exclusive(
         finally:
             if not check:
                 _write(file, left)
+                progress.publish("")
 
 
 def _is_run(run: Json) -> bool:

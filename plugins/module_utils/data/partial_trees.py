@@ -59,6 +59,13 @@ def copy(source: Path, target: Path, excludes: Excludes, *, attempted: str, time
         raise CopyFailed(attempted, str(error), trees.DISK_REMEDY) from error
 
 
+def remove_acls(directory: Path | bytes) -> None:
+    """Keep new entries of a directory from inheriting permissions."""
+    for name in _ACLS:
+        with contextlib.suppress(OSError):  # it has none
+            os.removexattr(directory, name)
+
+
 class _PartialCopy:
     """All paths are relative, and the root is the empty one."""
 
@@ -74,12 +81,10 @@ class _PartialCopy:
         self._survey()
         directories = sorted(self._partial)
         self._target.mkdir(mode=0o700)
-        for name in _ACLS:
-            with contextlib.suppress(OSError):  # it has inherited none
-                os.removexattr(self._target, name)
+        remove_acls(self._target)
         for directory in self._in_time(directories[1:]):
             (self._target / directory).mkdir(mode=0o700)
-        for batch in _batches(self._whole_entries(directories)):
+        for batch in batches(self._whole_entries(directories)):
             trees.copy_entries(self._source, batch, self._target, attempted=self._attempted, timeout=self._seconds())
         for path in self._in_time(self._links):
             os.link(self._target / self._links[path], self._target / path, follow_symlinks=False)
@@ -144,7 +149,8 @@ def _has_other_names(status: os.stat_result) -> bool:
     return status.st_nlink > 1 and not stat.S_ISDIR(status.st_mode)
 
 
-def _batches(paths: t.Iterable[str]) -> t.Iterator[list[str]]:
+def batches(paths: t.Iterable[str]) -> t.Iterator[list[str]]:
+    """Divide paths among as few starts of a program as possible."""
     batch, size = [], 0
     for path in paths:
         batch.append(path)

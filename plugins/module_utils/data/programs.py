@@ -10,12 +10,12 @@ import os
 import signal
 import subprocess
 import tempfile
-import threading
 import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed
 from ..host.children import ending_with_parent
+from ..host.time_limit import Watchdog
 
 #: Bytes of a program's messages that an error quotes.
 _QUOTED = 600
@@ -75,11 +75,13 @@ def started(
     pipes: t.Collection[t.Literal["stdin", "stdout"]],
     environment: t.Mapping[str, str] | None = None,
     grace: float = 0,
+    stall: float = 0,
     directory: Path | None = None,
 ) -> t.Iterator[Program]:
     """Start a program with pipes to its input or from its output. It has ended when the block is left.
 
-    A program that ends by itself when its input is closed gets `grace` seconds for that, before it is killed.
+    A program that ends by itself when its input is closed gets `grace` seconds for that, before it is killed. With
+    `stall`, it is also ended after so many seconds without progress.
 
     Raises:
         CopyFailed: It failed, stopped reading its input, or reached the time limit. The details have its `status`, and
@@ -100,8 +102,8 @@ def started(
         except OSError as error:
             raise CopyFailed(attempted, f"{argv[0]}: {error.strerror}", f"Install {argv[0]} on this host") from error
         program, problem = Program(process, messages, grace), ""
-        timer = threading.Timer(timeout, program.expire)
-        timer.start()
+        watchdog = Watchdog(process.pid, program.expire, timeout, stall)
+        watchdog.start()
         try:
             yield program
             program.wait()
@@ -109,10 +111,10 @@ def started(
             problem = "it did not read all of its input"
             process.wait()
         finally:
-            timer.cancel()
+            watchdog.cancel()
             program.end()
     if program.has_expired:
-        problem = f"it did not finish within {timeout:.0f} s"
+        problem = watchdog.problem
     elif process.returncode:
         problem = f"it exited with status {process.returncode}"
     if problem:
@@ -128,10 +130,17 @@ def running(
     remedy: str,
     timeout: float,
     environment: t.Mapping[str, str] | None = None,
+    stall: float = 0,
 ) -> t.Iterator[t.IO[bytes]]:
     """Start a program, and yield its output. See started()."""
     with started(
-        argv, attempted=attempted, remedy=remedy, timeout=timeout, environment=environment, pipes=["stdout"]
+        argv,
+        attempted=attempted,
+        remedy=remedy,
+        timeout=timeout,
+        environment=environment,
+        pipes=["stdout"],
+        stall=stall,
     ) as program:
         yield program.output
 

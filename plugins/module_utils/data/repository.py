@@ -5,20 +5,31 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import functools
-import io
 import json
+import math
 import os
+import re
+import tempfile
 import typing as t
 from pathlib import Path
 
 from ansible.module_utils.common.warnings import warn
 
-from ..archive.restic_program import FilesVanished, ResticFailed, ResticProgram, bandwidth_options, environment_of
+from ..archive.restic_program import (
+    INCOMPLETE,
+    FilesVanished,
+    ResticFailed,
+    ResticProgram,
+    bandwidth_options,
+    environment_of,
+)
 from ..errors import CopyFailed, Refused
 from ..parsing.excludes import NOTHING, Excludes, literal
-from . import links, selinux
+from . import links, note_tags, selinux
+from .progress import Meter, line_by_line
 from .restic_version import version_of
 from .trees import OWN_PREFIX
 
@@ -28,6 +39,7 @@ REPOSITORY_OPTIONS: dict[str, t.Any] = {
     "password": {"type": "str", "no_log": True},
     "environment": {"type": "list", "elements": "str", "default": [], "no_log": True},
     "transfer_timeout": {"type": "int", "default": 21600},
+    "stall_timeout": {"type": "int", "default": 0},
     "limit_upload": {"type": "int", "default": 0},
     "limit_download": {"type": "int", "default": 0},
 }
@@ -41,6 +53,9 @@ OPEN_TIMEOUT = 90
 STREAM = "stream"
 #: The first versions of restic with these features.
 _SPARSE_FILES, _ANY_LINK_TARGET, _EXCLUDE_XATTR = (0, 15), (0, 16), (0, 18)
+_NO_SCAN, _OVERWRITE = (0, 15), (0, 17)
+#: What restic expands or trims in a file of patterns (internal/filter/exclude.go, readPatternsFromFiles).
+_UNSAFE_IN_FILE = re.compile(r"[$\n\r]|\s\Z")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,6 +63,19 @@ class Snapshot:
     id: str
     size: int  #: bytes of content
     added: int  #: bytes that were new to the repository
+    reused: int = 0  #: files that restic took from the parent snapshot without reading them
+    gap: ResticFailed | None = None  #: why it lacks some files
+
+    def require_whole(self, *, is_live: bool = False) -> Snapshot:
+        """Raises its gap. Files of a live tree may have vanished."""
+        if self.gap and not (is_live and isinstance(self.gap, FilesVanished)):
+            raise self.gap
+        return self
+
+
+def total_seconds(params: t.Mapping[str, t.Any]) -> float:
+    """The time for a transfer that keeps making progress, by REPOSITORY_OPTIONS."""
+    return math.inf if params.get("stall_timeout") else float(params["transfer_timeout"])
 
 
 class DataRepository:
@@ -57,10 +85,26 @@ class DataRepository:
         inherited = {name: value for name, value in os.environ.items() if name not in OWN_VARIABLES}
         environment = environment_of({**params, "repository_file": None, "password_file": None}, inherited)
         # Without a limit restic prints 60 lines of progress a second.
-        environment["RESTIC_PROGRESS_FPS"] = "0.01"
+        environment["RESTIC_PROGRESS_FPS"] = "0.5"
         limits = bandwidth_options(upload=params.get("limit_upload", 0), download=params.get("limit_download", 0))
-        self._restic = ResticProgram(environment, timeout=params["transfer_timeout"], options=limits)
-        self._tags = ",".join(params.get("tags") or ())
+        stall = params.get("stall_timeout", 0)
+        self._restic = ResticProgram(environment, timeout=total_seconds(params), options=limits, stall=stall)
+        # A stream also waits for the command at its other end, whose limit comes first.
+        self._stream_stall = stall and params["transfer_timeout"] + OPEN_TIMEOUT
+        self._tags: list[str] = list(params.get("tags") or ())
+        self._subject, self._total = "data", 0
+
+    def about(self, subject: object, total: int = 0, seconds: float = math.inf) -> DataRepository:
+        """The same repository, for transfers of so many bytes that are shown under this name and may take so long."""
+        other = copy.copy(self)
+        other._subject, other._total, other._restic = str(subject), total, self._restic.with_timeout(seconds)
+        return other
+
+    def tagged(self, *tags: str) -> DataRepository:
+        """The same repository, with further tags for new snapshots."""
+        other = copy.copy(self)
+        other._tags = [*self._tags, *tags]
+        return other
 
     @functools.cached_property
     def _version(self) -> tuple[int, ...]:
@@ -71,6 +115,11 @@ class DataRepository:
         """Whether restic restores sparse files as such."""
         return self._version >= _SPARSE_FILES
 
+    @property
+    def repairs_files(self) -> bool:
+        """Whether restic downloads only the parts that existing files lack."""
+        return self._version >= _OVERWRITE
+
     def require_program(self) -> tuple[int, ...]:
         """Return the version of restic, without using the repository. Raises SwarmError if it is missing or too old."""
         return self._version
@@ -79,6 +128,15 @@ class DataRepository:
         """Raises SwarmError if restic is too old, the repository cannot be reached, or the password is wrong."""
         self.require_program()
         self._restic.with_timeout(OPEN_TIMEOUT).prepare(initialize=False, check_mode=True)
+
+    def snapshot_ids(self) -> set[str]:
+        """The IDs of all snapshots. Raises as require_open() does."""
+        self.require_program()
+        return set(self._restic.with_timeout(OPEN_TIMEOUT).read(["list", "snapshots", "--no-lock"]).decode().split())
+
+    def snapshots_with(self, *tags: str) -> list[dict[str, t.Any]]:
+        """The snapshots that have all these tags, oldest first."""
+        return self._restic.snapshots("--no-lock", "--tag", ",".join(tags))
 
     def missing_snapshots(self, ids: t.Iterable[str]) -> set[str]:
         """Those of these full IDs that the repository lacks. Raises as require_open() does."""
@@ -96,21 +154,46 @@ class DataRepository:
             raise Refused("restore data", cause, "Choose another recovery point with swarm_recovery_point")
 
     def store_tree(self, path: Path, *, is_live: bool = False, excludes: Excludes = NOTHING) -> Snapshot:
-        """Store a file or a directory, with the owner and mode of its root. Files of a live tree may vanish meanwhile.
+        """Read and store a whole file or directory, with the owner and mode of its root."""
+        return self.store_changes(path, "", excludes=excludes).require_whole(is_live=is_live)
 
-        Every file is read: a write through mmap changes no timestamp, so restic could not tell that it has changed.
+    def store_changes(
+        self, path: Path, parent: str, *, excludes: Excludes = NOTHING, left_out: t.Iterable[bytes] = ()
+    ) -> Snapshot:
+        """Store a tree, without reading the files that have the same size, times and inode in the parent snapshot.
+
+        The result may have a gap. It lacks the relative paths `left_out`, and perhaps a few with similar names.
         """
         self._require_storable_links(path, excludes)
-        printed = io.BytesIO()
         patterns = [f"{literal(str(path))}/**/{OWN_PREFIX}*"]
         patterns += [text for pattern in excludes.patterns for text in pattern.for_restic(str(path))]
-        command = [*self._backup, "--force", *(f"--exclude={text}" for text in patterns), "--", path.name]
+        options = [f"--parent={parent}" if parent else "--force", *(f"--exclude={text}" for text in patterns)]
+        if not left_out:
+            return self._store(path, options)
+        with tempfile.NamedTemporaryFile() as file:
+            for name in left_out:
+                file.write(os.fsencode(_UNSAFE_IN_FILE.sub("?", literal(f"{path}/{os.fsdecode(name)}"))) + b"\n")
+            file.flush()
+            return self._store(path, [*options, f"--exclude-file={file.name}"])
+
+    def store_stand_ins(self, path: Path, parent: str) -> Snapshot:
+        """Store a tree whose files get their content from the parent snapshot if their size and mtime are the same there."""
+        self._require_storable_links(path, NOTHING)
+        return self._store(path, [f"--parent={parent}", "--ignore-inode", "--ignore-ctime"])
+
+    def _store(self, path: Path, options: t.Sequence[str]) -> Snapshot:
+        output, gap = _BackupOutput(Meter(f"storing {self._subject}", self._total)), None
+        command = [*self._backup, *(["--no-scan"] if self._version >= _NO_SCAN else []), *options, "--", path.name]
         try:
-            self._restic.run(command, directory=path.parent, output=printed)
-        except FilesVanished:
-            if not is_live:
+            self._restic.run(command, directory=path.parent, output=line_by_line(output.take))
+        except ResticFailed as error:
+            if error.details["status"] != INCOMPLETE or not output.summary:
                 raise
-        return _summary(printed)
+            gap = error
+        return dataclasses.replace(output.snapshot(), gap=gap)
+
+    def store_note(self, tags: t.Iterable[str]) -> None:
+        note_tags.store_note(self._restic, tags)
 
     def _require_storable_links(self, path: Path, excludes: Excludes) -> None:
         endangered = links.links_not_utf8(path) if self._version < _ANY_LINK_TARGET else []
@@ -125,22 +208,42 @@ class DataRepository:
 
     def store_stream(self, source: t.IO[bytes]) -> Snapshot:
         """Store what a pipe delivers. restic cannot tell whether the writer has failed, so the caller has to."""
-        printed = io.BytesIO()
-        self._restic.run_once([*self._backup, "--stdin", f"--stdin-filename={STREAM}"], source=source, output=printed)
-        return _summary(printed)
+        output = _BackupOutput(Meter(f"storing {self._subject}", self._total))
+        command = [*self._backup, "--stdin", f"--stdin-filename={STREAM}"]
+        self._restic.with_stall(self._stream_stall).run_once(command, source=source, output=line_by_line(output.take))
+        return output.snapshot()
+
+    def changed_paths(self, before: str, after: str) -> set[str]:
+        """The absolute paths in a snapshot that an earlier one lacks, or has with another type or other content IDs."""
+        changed, is_whole = set(), False
+
+        def take(line: bytes) -> None:
+            nonlocal is_whole
+            message = json.loads(line)
+            is_whole = message["message_type"] == "statistics"
+            if not is_whole and message["modifier"] != "-":
+                changed.add(message["path"])
+
+        self._restic.run(["diff", "--json", "--no-lock", before, after], output=line_by_line(take))
+        if not is_whole:
+            raise CopyFailed("run restic diff", "its output broke off", "Check the restic program of this host")
+        return changed
 
     def list_tree(self, snapshot: str, paths: t.Sequence[Path], output: t.IO[bytes]) -> None:
         """Write a line of JSON for the snapshot, and one for each entry at or below these absolute paths in it."""
         self._restic.run(["ls", "--json", "--no-lock", "--recursive", snapshot, *map(str, paths)], output=output)
 
-    def restore_tree(self, snapshot: str, directory: Path, paths: t.Sequence[Path] = ()) -> None:
+    def restore_tree(
+        self, snapshot: str, directory: Path, paths: t.Sequence[Path] = (), *, verify: bool = False
+    ) -> None:
         """Restore a snapshot of store_tree() as an entry of this directory: all of it, or these absolute paths in it."""
         options = ["--sparse"] if self.restores_holes else []
+        options += ["--verify"] if verify else []
         options += [f"--include={literal(str(path))}" for path in paths]
         if self._lacks_the_labels_of(directory, snapshot):
             options.append(f"--exclude-xattr={selinux.LABEL}")  # instead of one error for each file
         try:
-            self._restic.run(["restore", "--quiet", "--no-lock", *options, f"--target={directory}", snapshot])
+            self._downloading().run(["restore", "--quiet", "--no-lock", *options, f"--target={directory}", snapshot])
         except ResticFailed as error:
             if not selinux.only_attributes_were_kept(error.messages):
                 raise
@@ -158,16 +261,40 @@ class DataRepository:
         return not selinux.has_labels(self._restic.read(["cat", "--no-lock", "tree", f"{snapshot}:/"]))
 
     def restore_stream(self, snapshot: str, target: t.IO[bytes]) -> None:
-        self._restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{STREAM}"], output=target)
+        restic = self._downloading().with_stall(self._stream_stall)
+        restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{STREAM}"], output=target)
+
+    def read_all(self, snapshot: str, entry: str) -> None:
+        """Download and decrypt all content of a snapshot, and keep nothing. restic compares it with its hashes."""
+        self._downloading().run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{entry}"])
+
+    def _downloading(self) -> ResticProgram:
+        """Old versions of restic report no progress of a download. Compressed data shows in the bytes written, and files
+        that are already there in the bytes read.
+        """
+        meter = Meter(f"downloading {self._subject}", self._total)
+        return self._restic.observed(lambda traffic: meter.update(max(traffic)))
 
     @property
     def _backup(self) -> list[str]:
-        return ["backup", "--json", "--quiet", *([f"--tag={self._tags}"] if self._tags else [])]
+        return ["backup", "--json", "--quiet", *([f"--tag={','.join(self._tags)}"] if self._tags else [])]
 
 
-def _summary(printed: io.BytesIO) -> Snapshot:
-    for line in reversed(printed.getvalue().splitlines()):
+class _BackupOutput:
+    """Follows what restic backup --json prints."""
+
+    def __init__(self, meter: Meter) -> None:
+        self._meter = meter
+        self.summary: dict[str, t.Any] = {}
+
+    def take(self, line: bytes) -> None:
         if b'"message_type":"summary"' in line:
-            summary = json.loads(line[line.index(b"{") :])
-            return Snapshot(summary["snapshot_id"], summary["total_bytes_processed"], summary["data_added"])
-    raise CopyFailed("run restic backup", "it reported no snapshot", "Use restic 0.14 or newer")
+            self.summary = json.loads(line[line.index(b"{") :])
+        elif done := re.search(rb'"bytes_done":(\d+)', line):
+            self._meter.update(int(done[1]))
+
+    def snapshot(self) -> Snapshot:
+        if not self.summary:
+            raise CopyFailed("run restic backup", "it reported no snapshot", "Use restic 0.14 or newer")
+        names = ("snapshot_id", "total_bytes_processed", "data_added", "files_unmodified")
+        return Snapshot(*(self.summary[name] for name in names))

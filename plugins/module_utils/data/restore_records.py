@@ -30,10 +30,12 @@ class RestoreRecords:
         self._file = root / _FILE
         self._empty: dict[str, int] = {}  #: the inode of each path that is complete without any file
         self._failed: dict[str, list[str]] = {}  #: the holes of each path whose copy has failed
+        self._postponed: set[str] = set()  #: those among them whose copy has not been tried yet
         with contextlib.suppress(OSError, ValueError, TypeError, KeyError):
             stored = json.loads(self._file.read_bytes())
             if stored["version"] == _VERSION:
                 self._empty, self._failed = dict(stored["empty"]), dict(stored["failed"])
+                self._postponed = set(stored.get("postponed", ()))
 
     def has_data(self, path: Path) -> bool:
         """Whether a service that mounts this path finds its data."""
@@ -55,10 +57,19 @@ class RestoreRecords:
         self._forget(path)
         self._failed[str(path)] = sorted(map(str, holes))
 
+    def note_postponed(self, path: Path) -> None:
+        self.note_failed(path, ())
+        self._postponed.add(str(path))
+
+    def is_postponed(self, path: Path) -> bool:
+        return str(path) in self._postponed
+
     def save(self) -> None:
         """The caller holds the data lock. Raises OSError."""
         if self._empty or self._failed:
             record = {"version": _VERSION, "empty": self._empty, "failed": self._failed}
+            if self._postponed:
+                record["postponed"] = sorted(self._postponed)
             replace_file(self._file, json.dumps(record).encode())
         else:
             trees.remove_tree(self._file)
@@ -66,3 +77,4 @@ class RestoreRecords:
     def _forget(self, path: Path) -> None:
         self._empty.pop(str(path), None)
         self._failed.pop(str(path), None)
+        self._postponed.discard(str(path))

@@ -18,12 +18,19 @@ from pathlib import Path
 from ..errors import Refused
 from ..host.disk import replace_file, sync_directory
 from . import network_restores, trees
+from .incremental.parents import Parents
 from .lineage import lineage_file
 from .locations import OWN_VOLUME, Location, Volumes
 from .workspace import Workspace
 
 #: The entry of a workspace that has the downloaded data.
 CONTENT = "content"
+#: The directory to which restic writes.
+DOWNLOAD = "download"
+#: Written before a download that can be continued. It has the ID of the snapshot.
+PARTIAL = "partial"
+#: Exists while a restore in place has the current data in the workspace.
+TAKEN = "taken"
 #: Written once the download is on disk. It has the ID of the snapshot.
 READY = "ready"
 #: Written before existing data is moved. It has the name of the volume or the path that receives it.
@@ -71,7 +78,16 @@ class Staging:
     def is_half_moved(self) -> bool:
         """Whether a run was interrupted while it moved entries, so that the location has only a part of the data."""
         has_begun = self._has(HOLES) or (self._is_mount_point and self._has(ASIDE))
-        return has_begun and self.content.exists()
+        return self.is_taken or (has_begun and self.content.exists())
+
+    @property
+    def is_taken(self) -> bool:
+        return self._has(TAKEN)
+
+    @property
+    def is_partial(self) -> bool:
+        """Whether it has a part of this snapshot, which a later download continues."""
+        return self._read(PARTIAL) == self._snapshot and not self._has(READY) and not os.path.lexists(self.content)
 
     @property
     def was_moved(self) -> bool:
@@ -104,6 +120,11 @@ class Staging:
             network_restores.remember(self._volumes, self.location.data)
         return self.workspace.create()
 
+    def begin_or_continue(self) -> None:
+        """Keep the workspace if it has a part of this snapshot."""
+        if not self.is_partial:
+            replace_file(self.begin() / PARTIAL, self._snapshot.encode())
+
     def mark_ready(self) -> None:
         trees.flush(self.workspace.path)
         replace_file(self.workspace.path / READY, self._snapshot.encode())
@@ -119,9 +140,15 @@ class Staging:
 
     def put_in_place(self) -> None:
         """No container may use the location. It is safe to call this again."""
+        if not self.is_in_place:
+            self._replace_location()
+        if self.is_taken:
+            (self.workspace.path / TAKEN).unlink()
+            sync_directory(self.workspace.path)
+
+    def _replace_location(self) -> None:
         location = self.location
-        if self.is_in_place:
-            return
+        Parents(self._volumes.root, location.path).forget()
         if not self._has(ASIDE):
             record = lineage_file(self._volumes, location)
             replace_file(self.workspace.path / LINEAGE, record.read_bytes() if record.exists() else b"")

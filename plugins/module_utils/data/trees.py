@@ -127,7 +127,7 @@ def flush(path: Path) -> None:
 
 def can_clone(source: Path, directory: Path) -> bool:
     """Whether a copy of a tree in this directory would share its blocks (reflink), as on XFS and Btrfs."""
-    probe = directory / "probe"
+    probe = directory / f"{OWN_PREFIX}probe"
     if source.stat().st_dev != directory.stat().st_dev:
         return False
     try:
@@ -137,6 +137,12 @@ def can_clone(source: Path, directory: Path) -> bool:
     except (CopyFailed, OSError):
         return False
     return True
+
+
+def is_likely_to_clone(source: Path, directory: Path) -> bool:
+    """Like can_clone(), without writing. An XFS from before 2019 may lack reflinks."""
+    kind = mount_table.mount_points().get(Path(mount_point_of(source)))
+    return kind in ("xfs", "btrfs") and source.stat().st_dev == directory.stat().st_dev
 
 
 def copy_tree(source: Path, target: Path, *, attempted: str, timeout: float) -> None:

@@ -70,8 +70,8 @@ def parse_destination(value: object, attempted: str, *, host_of_path: str = "") 
         given[name] = parse_repository(given[name], attempted)
     if "initialize" in given:
         given["initialize"] = _initialize(given["initialize"], attempted)
-    if "timeout" in given:
-        given["timeout"] = _timeout(given["timeout"], attempted)
+    for key in given.keys() & {"timeout", "stall_timeout"}:
+        given[key] = _timeout(key, given[key], attempted)
     return given
 
 
@@ -174,11 +174,11 @@ def _initialize(value: object, attempted: str) -> bool:
         raise Refused(attempted, "initialize is no boolean", "Set it to true or false") from None
 
 
-def _timeout(value: object, attempted: str) -> int:
+def _timeout(key: str, value: object, attempted: str) -> int:
     try:
         seconds = int(float(unquoted(value)))
     except (ValueError, OverflowError):
         seconds = 0
     if seconds < 1:
-        raise Refused(attempted, "timeout is no number above 0", "Set it to the seconds that a restic command may take")
+        raise Refused(attempted, f"{key} is no number above 0", "Set it to the seconds that a restic command may take")
     return seconds

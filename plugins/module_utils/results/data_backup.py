@@ -35,6 +35,13 @@ class StoredImage:
     size: int
 
 
+@dataclasses.dataclass(frozen=True)
+class PauseSpan:
+    containers: list[str]  #: names
+    ended: float  #: seconds since 1970
+    seconds: float
+
+
 @dataclasses.dataclass
 class DataBackupResult:
     """It is also returned on failure, with what was stored."""
@@ -44,6 +51,8 @@ class DataBackupResult:
     unsavable_images: list[str] = dataclasses.field(default_factory=list)  #: optional ones, by ID
     added: int = 0  #: bytes that were new to the repository, before compression
     paused: float = 0.0  #: seconds of the longest pause
+    pauses: list[PauseSpan] = dataclasses.field(default_factory=list)
+    unpaused: list[str] = dataclasses.field(default_factory=list)  #: the sources that proved to need no pause
     notes: list[str] = dataclasses.field(default_factory=list)
     steps: list[Step] = dataclasses.field(default_factory=list)
     changed: bool = True

@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The results of swarm_data_restore, swarm_data_adopt and swarm_data_services."""
+"""The results of swarm_data_restore, swarm_data_arrival, swarm_data_adopt and swarm_data_services."""
 
 from __future__ import annotations
 
 import dataclasses
 import typing as t
 
+from ..engine.host_storage import HostStorage
 from .steps import Step
 
 
@@ -19,9 +20,12 @@ class RestoredData:
     source: str
     #: `kept`: existing data stays. `restored`: there was none. `replaced`: existing data is set aside.
     #: `failed`: the copy cannot be restored, and nothing is put in its place.
-    action: t.Literal["kept", "restored", "replaced", "failed"]
+    #: `overwritten`: it is restored in place. `postponed`: a later call restores it.
+    action: t.Literal["kept", "restored", "replaced", "failed", "overwritten", "postponed"]
     set_aside: str = ""  #: the volume or path with the previous data, once it has been moved
     problem: str = ""  #: why it failed, with the remedy
+    undo: str = ""  #: the ID under which the repository has the overwritten data
+    was_postponed: bool = False  #: by an earlier call
 
 
 @dataclasses.dataclass(frozen=True)
@@ -34,6 +38,7 @@ class StagedData:
     progress: t.Literal["unused", "downloaded", "moving", "moved"]
     set_aside: str = ""  #: the volume or path for the previous data, once the move has begun; empty if there was none
     network: bool = False  #: whether it is network storage
+    undo: str = ""  #: as in RestoredData
 
 
 @dataclasses.dataclass
@@ -48,6 +53,14 @@ class DataRestoreResult:
     )  #: the required paths that do not exist afterwards
     notes: list[str] = dataclasses.field(default_factory=list)  #: sentences on the mounts inside the restored data
     staged: list[StagedData] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass
+class ArrivalResult(DataRestoreResult):
+    """The result of swarm_data_arrival."""
+
+    storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: that of this host, after a restore
+    released: list[str] = dataclasses.field(default_factory=list)  #: names of services
 
 
 @dataclasses.dataclass(frozen=True)

@@ -17,7 +17,8 @@ class TrialResult:
 
     #: `checked`: its check command passed. `restored`: it has none. `failed`: the restore or the check failed.
     #: `untested`: this host could not try it, or was in check mode; that says nothing about the backup.
-    result: t.Literal["checked", "restored", "failed", "untested"]
+    #: `read`: it does not fit on this host, so its content was only downloaded and compared with its hashes.
+    result: t.Literal["checked", "restored", "read", "failed", "untested"]
     problem: str = ""
     limitation: str = ""  #: what a check that passed has not covered
 

@@ -44,6 +44,7 @@ class RestoreResult(ArchivedSwarm):
     revoked_join_tokens: list[str]
     incomplete_services: list[str]
     impact: list[str]
+    guarded_mounts: dict[str, bool]
     manifest: Manifest
     steps: list[Step]
 

@@ -49,6 +49,7 @@ class RemovedPoints:
     last_copies: list[str]  #: sentences on the data that no other point has
     points: list[ListedPoint]  #: all points before the removal, newest first
     changed: bool = True
+    lines: list[str] = dataclasses.field(default_factory=list)  #: why their space is not free yet
 
 
 @dataclasses.dataclass(frozen=True)

@@ -114,6 +114,8 @@ class DataHealth:
         if last is None:
             return "unknown" if self.problem or self.record_problem else "none"
         result = {"restored": "restored, not checked", "failed": "FAILED"}.get(last.result, last.result)
+        if last.is_only_read:
+            result = "read, not restored"
         return f"{last.time} ({result}; point {last.point})"
 
 

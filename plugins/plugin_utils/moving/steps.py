@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
     DISCARD_WRITES,
@@ -20,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_tasks import may_have_written_to_target
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Layout
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import api_host

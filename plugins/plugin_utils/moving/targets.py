@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement imp
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, paths_overlap
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult, InspectedData
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
     Move,
@@ -29,7 +29,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import IN_MAINTENANCE
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import Group
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import Slot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.pins import pinned, without_pins

@@ -8,9 +8,8 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted, size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchive
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
     LastVerification,
     PointOverview,

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
@@ -30,11 +31,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.node_ste
     node_steps,
     plan_lines,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.pause_victims import pause_victims
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import suspect_warnings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
-    Point,
-    size_text,
-)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
     CopiedPoints,
     OpenedRepository,
@@ -241,6 +240,7 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
         "__backup_data_stored",
         "__backup_data_copied",
         "__swarm_applications",
+        "__swarm_now_running",
     ]
 )
 def report(play: Play) -> BackupDataReport:
@@ -298,7 +298,10 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     size, paused = point.size, max((result.paused for result in results), default=0.0)
     if not play.check:
         summary.lines.append(f"{subject}: {_headline(point, size, results)}")
-        summary.lines += [copy_line(point, copy) for copy in point.copies]
+        summary.lines += [
+            copy_line(point, copy, is_unpaused=copy.source in new.results[copy.node_id].unpaused)
+            for copy in point.copies
+        ]
         summary.lines += [
             f"image {each.id.removeprefix('sha256:')[:12]} of {', '.join(each.services)}: {size_text(each.size)}"
             for each in point.images
@@ -314,6 +317,7 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *suspect_warnings(point),
         *new.images.notes,
         *(note for result in results for note in result.notes),
+        *_failed_during_pauses(play, new),
     ]
     summary.lines += [f"WARNING: {note}" for note in notes]
     if stored.removed:
@@ -337,6 +341,18 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     return PointStats(
         new.cluster_id, identifier, point.is_complete, len(point.copies), len(point.images), size, paused, suspect
     )
+
+
+def _failed_during_pauses(play: Play, new: NewPoint) -> t.Iterator[str]:
+    pauses, before = (
+        [pause for result in new.results.values() for pause in result.pauses],
+        new.selection.swarm.swarm.view.facts,
+    )
+    for swarm in swarms_of(play.host_infos("now_running")) if pauses else ():
+        after = swarm.view.facts
+        if swarm.cluster_id == new.cluster_id and before.applications and after.applications:
+            names = {service.id: service.name for service in after.services or ()}
+            yield from pause_victims(pauses, before.applications.history, after.applications.history, names)
 
 
 def _headline(point: Point, size: int, results: t.Collection[DataBackupResult]) -> str:

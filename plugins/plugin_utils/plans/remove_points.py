@@ -71,7 +71,7 @@ def plan(play: Play) -> Plan:
 def summary(play: Play) -> Plan:
     result, repository = play.required("removed", RemovedPoints), _repository(play)
     lines = [f"Removed recovery point {identifier}" for identifier in result.removed]
-    lines += _absent(begin(play).ids, result)
+    lines += [*_absent(begin(play).ids, result), *result.lines]
     remaining = _remaining(repository, result)
     lines.append(f"The repository {repository.name} now has {counted(len(remaining), 'recovery point')}")
     return Plan(lines=lines, stats=_stats(result.removed, remaining))

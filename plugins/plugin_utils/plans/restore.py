@@ -11,6 +11,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchivedSpecs,
     BackupInfo,
@@ -29,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     ApplicationsPlan,
     add_application_check,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_data import LateData, first_services
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import (
     DataPlan,
     DataRestored,
@@ -108,6 +110,7 @@ def begin(play: Play) -> RestoreRequest:
         lost_swarms=_lost_swarms(play.infos, host, options),
         network=joining.inventory_network(play, host, play.address_of(host)),
         recovery_point=chosen.point.id if chosen else "",
+        first=first_services(map(str, parse_list(options.first, names=True)), chosen.point) if chosen else [],
         storage=list(parking.storage_of(play.infos).values()),
     )
     request.read_specs = bool(options.nodes) or (chosen is not None and needs_service_environment(chosen.point))
@@ -228,6 +231,7 @@ def plan(play: Play) -> RestorePlan:
         restore.lines.append(
             f"Will not rotate the unlock key, because swarm_escrow_file would not keep the new one: {refusal.cause}"
         )
+    guarded_mounts: dict[str, bool] | None = {} if comparison.verify else None
     if comparison.verify:
         checks = RestoreChecks(restoration, play.latest("swarm_managers_group"), play.latest("swarm_workers_group"))
         checked = play.outcome("checked", RestoreResult)
@@ -237,12 +241,18 @@ def plan(play: Play) -> RestorePlan:
         else:
             trust = description.trust_warnings(restoration.archive.manifest, checked.value, play.infos)
             checks.add_restore(restore, checked.value, trust)
-            restore.restore = not play.check
+            restore.restore, guarded_mounts = not play.check, checked.value.guarded_mounts
             restore.through = "" if play.check else restoration.host
     if not restore.intent and not restore.failures and play.needs_confirmation:
         description.add_completion(restore, restoration.host, previewed_changes(play))
     restore.check_point = restore.tidy and bool(restoration.options.at)
-    _add_data(restore, play, comparison.data)
+    first = play.required("begin", RestoreRequest).first
+    _add_data(
+        restore,
+        play,
+        comparison.data,
+        LateData.of(play, comparison.data.hosts, restoration.host, guarded_mounts, first),
+    )
     return restore
 
 
@@ -255,19 +265,29 @@ def _keys_to_rotate(restoration: Restoration, comparison: Comparison) -> dict[st
     return {manifest.cluster.id: manifest.unlock_key_fingerprint}
 
 
-def _add_data(restore: RestorePlan, play: Play, data: DataPlan) -> None:
+def _add_data(restore: RestorePlan, play: Play, data: DataPlan, late: LateData) -> None:
     checked = data.checked(play)
-    restore.lines = [*checked.lines, *restore.lines]
+    restore.lines = [*checked.lines, *late.lines, *restore.lines]
     restore.failures += checked.failures
     if data.has_work(play):
         restore.restore_data = not play.check
-        restore.intent = f"{restore.intent} The data of the recovery point will be restored first.".strip()
+        if restore.restore_data:
+            restore.late = late
+        when = "too, and each service will start when its data is there" if late.steps else "first"
+        restore.intent = f"{restore.intent} The data of the recovery point will be restored {when}.".strip()
 
 
 @PLANNER.phase(required=["__restore_compare", "__swarm_data_restored"])
 def data_restored(play: Play) -> DataRestored:
     """Report the restored data. A host that fails ends the run; a single copy that fails is left to the report."""
     return play.required("compare", Comparison).data.restored(play)
+
+
+@PLANNER.phase(required=["__swarm_data_arrived"], optional=["__restore_compare", "__restore_plan"])
+def data_arrived(play: Play) -> DataRestored:
+    """Report the data for which the swarm has not waited. What has failed is left to the report."""
+    found = play.required("plan", RestorePlan).late.outcome(play, play.required("compare", Comparison).data.hosts)
+    return DataRestored(lines=found.lines, problems=found.problems)
 
 
 @PLANNER.phase(required=["__restore_begin", "__restore_differences"])
@@ -314,7 +334,7 @@ add_application_check(PLANNER, expected_applications, required=["__restore_info"
         "__restore_expected",
         "__swarm_applications",
     ],
-    optional=[*REJOIN_OPTIONAL, "__swarm_data_outcome"],
+    optional=[*REJOIN_OPTIONAL, "__swarm_data_outcome", "__swarm_late_outcome"],
 )
 def report(play: Play) -> RestoreReport:
     """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
@@ -326,6 +346,8 @@ def report(play: Play) -> RestoreReport:
     failures += _expectation_failures(play.host_infos("expected"), play.shared.swarm_expect)
     if restore.restore_data:
         failures += data_problems(play)
+    if restore.late.steps:
+        failures += play.required("late_outcome", DataRestored).problems
     if result:
         lines.append(f"Restored {restoration.archive_name} of swarm {restore.cluster_id}")
         lines += result.point.summary if result.point else []

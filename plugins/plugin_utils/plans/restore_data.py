@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import (
     DataRestoreResult,
     DataServicesResult,
@@ -24,7 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     add_application_check,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage, point_id
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
@@ -41,6 +42,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_re
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps, Target
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import parse_undo, undo_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.unfinished_restore import (
     UnfinishedRestores,
     places_to_search,
@@ -59,6 +61,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recr
 PLANNER = Planner(settings=["data"])
 #: SwarmData reads the settings of each host if a role has collected them, which this one does not.
 _HOST_SETTINGS = ("__restore_data_settings",)
+_FINISH_OR_UNDO = "The services stay stopped until you run the same command again, or undo the restore as shown above."
 _RUN_AGAIN = "The services stay stopped until you run the same command again, or with restore_data_cancel=true."
 
 
@@ -99,6 +102,9 @@ class RestoreDataPlan(Restarted):
     #: By host, the names of the network storage that is replaced. No container there may use them.
     network: dict[str, list[LocalData]] = dataclasses.field(default_factory=dict)
     reminders: list[str] = dataclasses.field(default_factory=list)  #: lines that the report repeats
+    in_place: bool = False
+    undo_id: str = ""  #: under which this run stores the data that it overwrites
+    undo: str = ""  #: that of the run which it undoes
 
 
 @dataclasses.dataclass(frozen=True)
@@ -185,7 +191,8 @@ def plan(play: Play) -> RestoreDataPlan:
     identifier = kept.point_id(stopped.values())
     if targets:
         _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), identifier, targets)
-    lines = point_lines(play, chosen, [each.copy for each in targets])
+    undo = parse_undo(options.undo)
+    lines = [] if undo else point_lines(play, chosen, [each.copy for each in targets])
     if any(kept_points([each], play.shared.swarm_recovery_point) for each in stopped.values()):
         lines.append("The unfinished restore keeps its copies. For others, add -e swarm_data_points=service/NAME=ID")
     lines += [
@@ -199,8 +206,14 @@ def plan(play: Play) -> RestoreDataPlan:
     lines += [f"WARNING: service {name} stays stopped until its own restore is run again" for name in others]
     images = [*_images_for(swarm, point, targets), *alone.images]
     environments = {name: service.facts.environment for name, service in swarm.services.items()}
+    by_host = restoring.host_steps(play, point, targets, images, ATTEMPTED, environments)
+    for own in by_host.values() if undo else ():
+        own.origins = dict.fromkeys(own.origins, f"as it was before the restore {undo}")
     return RestoreDataPlan(
-        steps=restoring.host_steps(play, point, targets, images, ATTEMPTED, environments),
+        steps=by_host,
+        in_place=options.in_place or bool(undo),
+        undo_id=point_id(moment_text(play.now)),
+        undo=undo,
         point=identifier,
         services=steps,
         names=list(dict.fromkeys([*(by_id[each.id].name for each in steps if each.is_awaited), *alone.names])),
@@ -264,6 +277,9 @@ def ask(play: Play) -> Plan:
     if checked.failures:
         return Plan(lines=planned.description, failures=[*checked.failures, "Nothing was changed."])
     intent = f"The restore will replace this data with that of recovery point {planned.point}. Nothing will be deleted."
+    if planned.in_place:
+        source = f"from before the restore {planned.undo}" if planned.undo else f"of recovery point {planned.point}"
+        intent = f"The restore will stop the services, store their current data in the repository, and OVERWRITE it with that {source}."
     if not any(each.snapshots for each in planned.steps.values()):
         intent = "The saved images will be loaded where they are missing. No data will be changed."
     return Plan(lines=[*planned.description, *checked.lines], intent=intent)
@@ -286,6 +302,18 @@ def released(play: Play) -> Plan:
     return Plan(failures=[*failures, _RUN_AGAIN] if failures else [])
 
 
+@PLANNER.phase(required=["__restore_data_saved"])
+def saved(play: Play) -> Plan:
+    """Overwrite nothing unless the repository has the current data of all hosts."""
+    if failures := _host_failures(play.outcomes("saved", DataRestoreResult)):
+        return Plan(failures=[*failures, _RUN_AGAIN])
+    return Plan(lines=_undo_lines(play.outcomes("saved", DataRestoreResult)))
+
+
+def _undo_lines(outcomes: t.Mapping[str, Outcome[DataRestoreResult]]) -> list[str]:
+    return undo_lines(data for outcome in outcomes.values() if outcome.value for data in outcome.value.data)
+
+
 def _last_move(play: Play) -> str:
     """The name of the result that says where the data is now."""
     return "moved_again" if play.outcomes("moved_again", DataRestoreResult) else "restored"
@@ -306,7 +334,7 @@ def replaced(play: Play) -> Plan:
     if planned.services and stopped.value is None:
         failures.append(f"{stopped.cause or 'The manager did not answer'}.")
     if failures:
-        return Plan(failures=[*failures, _RUN_AGAIN])
+        return Plan(failures=[*failures, _FINISH_OR_UNDO if planned.in_place else _RUN_AGAIN])
     return Plan(
         lines=[
             f"WARNING: service {name} was deployed or scaled during the restore, and was stopped again. What its tasks "
@@ -362,7 +390,7 @@ def report(play: Play) -> Plan:
         has_path = any(name.startswith("/") for names in set_aside.values() for name in names)
         how = "delete that directory or volume" if planned.network or has_path else "docker volume rm NAME, on its node"
         summary.lines.append(f"Remove the previous data when you no longer need it: {how}")
-    summary.lines += planned.reminders
+    summary.lines += [*_undo_lines(play.outcomes(_last_move(play), DataRestoreResult)), *planned.reminders]
     summary.stats = RestoreDataStats(not summary.failures, planned.point, services, set_aside)
     return summary
 
@@ -378,6 +406,10 @@ def cancel(play: Play) -> CancelPlan:
         f"Service {name} has been deployed, and uses partly restored data. Finish the restore instead of cancelling it."
         for name in unfinished.running_on_mixture()
     ]
+    for line in undo_lines(data for dummy, data in unfinished.to_revert()):
+        planned.failures.append(
+            f"A restore in place has begun to overwrite data, so it can only be finished or undone. {line}"
+        )
     if planned.failures:
         return planned
     planned.lines = unfinished.data_lines()

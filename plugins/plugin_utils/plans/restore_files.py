@@ -9,10 +9,11 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import Excludes
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.volume_paths import relative_paths
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_files import Extracted, StoredFile, StoredFiles
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice

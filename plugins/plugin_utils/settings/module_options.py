@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 KEY_OPTIONS = ("unlock_keys", "known_keys")
 #: The modules that stop or move tasks.
 _WITH_VOLUMES = frozenset(
-    "backup bring_back hold maintenance move node rebalance recover repair restore unlock unpark".split()
+    "backup bring_back data_arrival hold maintenance move node rebalance recover repair restore unlock unpark".split()
 )
 #: Options of modules that one shared variable sets: the variable, and the modules that have the option.
 SHARED_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
@@ -26,7 +26,7 @@ SHARED_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         frozenset(
             "address backup backup_info bring_back engine history info maintenance member move reconnect recover "
             "repair restore unlock unlock_key storage_info unpark worker_identity data_adopt data_backup data_restore "
-            "data_extract data_move data_verify gossip".split()
+            "data_arrival data_extract data_move data_verify gossip".split()
         ),
     ),
     "wait_timeout": (
@@ -34,7 +34,7 @@ SHARED_OPTIONS: dict[str, tuple[str, frozenset[str]]] = {
         frozenset(
             "backup backup_info bring_back ca hold maintenance member move node rebalance reconnect recover "
             "repair restore unlock unlock_key storage_info unpark data_backup data_restore data_services send_back "
-            "data_handover data_move gossip".split()
+            "data_arrival data_handover data_move gossip".split()
         ),
     ),
     "unlock_keys": (

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Back up volumes, dumps and images, with a raft archive, as one recovery point
     description:
       - Stores the data that service labels and C(swarm_data_select) select in C(swarm_data_repository). No engine is
-        stopped. By default, the containers that write to a volume are paused for the time of a local copy.
+        stopped. By default, the containers that write to a volume are paused only to copy what has just changed.
       - Run it on all managers and workers in one play. Each swarm gets its own recovery point.
     options:
       backup_data_pause_limit:
@@ -19,6 +19,17 @@ argument_specs:
           - A schedule sets it from its own time limit.
         type: int
         default: 0
+      backup_data_full_copy:
+        description:
+          - Copy every file during the pause, instead of only those that have changed. This needs the time and the
+            space of the whole volume. With the method V(live), it reads every file.
+        type: bool
+        default: false
+      backup_data_reread_days:
+        description:
+          - Days after which unchanged files are read again, or V(0) to read them in every run. The pause stays short.
+        type: int
+        default: 30
       backup_data_give_up:
         description:
           - Lost or left-behind data that should no longer fail the run. Give it as comma-separated C(volume/NAME),

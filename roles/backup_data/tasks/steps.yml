@@ -76,6 +76,8 @@
     private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
     time_limit: "{{ backup_data_time_limit }}"
     pause_limit: "{{ backup_data_pause_limit }}"
+    full_copy: "{{ backup_data_full_copy }}"
+    reread_days: "{{ backup_data_reread_days }}"
     run: "{{ __backup_data_plan.run }}"
   register: __backup_data_saved
   ignore_unreachable: true

@@ -10,6 +10,7 @@ restore_allow_other_cluster: false
 restore_allow_missing_manifest: false
 restore_allow_engine_downgrade: false
 restore_move_address: false
+restore_first: []
 restore_join: true
 restore_worker_timeout: 90
 restore_reissue_certificate: auto

@@ -120,6 +120,13 @@ argument_specs:
           - The engine of each surviving worker restarts once, to learn the new address.
         type: bool
         default: false
+      restore_first:
+        description:
+          - Services whose data is restored before other large data, as comma-separated C(service/NAME) or C(stack/NAME).
+            By default, each host begins with its smallest service.
+        type: list
+        elements: str
+        default: []
       restore_join:
         description:
           - Join the other hosts of the inventory.

@@ -76,6 +76,7 @@
         __bring_nodes_back_settings_fixed: "{{ __restore_compare.merged }}"
         __bring_nodes_back_join_fixed: "{{ restore_join }}"
         bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
+        __swarm_late_data: "{{ __restore_plan.late.steps }}"
       when: __restore_plan.through | length > 0
 
     - name: Check the applications of the restored swarm

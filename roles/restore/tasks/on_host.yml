@@ -91,6 +91,7 @@
     tasks_from: data/restore.yml
   vars:
     swarm_data_plan: "{{ __restore_compare.data }}"
+    swarm_data_postponed: "{{ __restore_plan.late.postponed }}"
     swarm_operation: restore
   when: __restore_plan.restore_data
 

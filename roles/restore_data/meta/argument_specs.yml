@@ -16,6 +16,17 @@ argument_specs:
         type: list
         elements: str
         default: []
+      restore_data_in_place:
+        description:
+          - Overwrite the current data instead of setting it aside, for a volume that does not fit on its disk twice.
+          - The current data is stored in the repository first. The services are stopped during both transfers.
+        type: bool
+        default: false
+      restore_data_undo:
+        description:
+          - The ID that a restore in place has printed. The named volumes get the data back that it has overwritten.
+        type: str
+        default: ""
       restore_data_cancel:
         description:
           - Cancel every unfinished restore of the swarm instead. Stopped services start on their present data, and

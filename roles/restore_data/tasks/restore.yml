@@ -22,6 +22,10 @@
     services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
     existing: set_aside
     resume: "{{ __restore_data_plan.resume }}"
+    in_place: "{{ __restore_data_plan.in_place }}"
+    undo: "{{ __restore_data_plan.undo }}"
+    undo_id: "{{ __restore_data_plan.undo_id }}"
+    cluster_id: "{{ __restore_data_begin.cluster_id }}"
     run: "{{ __restore_data_begin.run }}"
   check_mode: true
   changed_when: false
@@ -88,6 +92,10 @@
       ansible.builtin.include_tasks: release.yml
       when: __restore_data_plan.network | length > 0
 
+    - name: Store the data that will be overwritten
+      ansible.builtin.include_tasks: save.yml
+      when: __restore_data_plan.in_place
+
     - name: Set the current data aside, and move the restored data into place
       quorate.swarm.swarm_data_restore: &move
         state: moved
@@ -95,6 +103,10 @@
         services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
         existing: set_aside
         resume: true
+        in_place: "{{ __restore_data_plan.in_place }}"
+        undo: "{{ __restore_data_plan.undo }}"
+        undo_id: "{{ __restore_data_plan.undo_id }}"
+        cluster_id: "{{ __restore_data_begin.cluster_id }}"
         run: "{{ __restore_data_begin.run }}"
       register: __restore_data_restored
       ignore_unreachable: true

@@ -139,8 +139,14 @@
   ansible.builtin.include_tasks: gossip.yml
   when: __swarm_peers.absent | default([]) | length > 0
 
+- name: Restore the data for which the swarm has not waited
+  ansible.builtin.include_tasks: late_data.yml
+  when: __swarm_late_data | default({}) | length > 0
+
 - name: Release parked services
   ansible.builtin.include_tasks: unpark.yml
+  vars:
+    swarm_awaits_data: "{{ __swarm_late_data | default({}) | length > 0 and __swarm_late_outcome.problems != [] }}"
 
 - name: Read the final state of the swarm
   quorate.swarm.swarm_info:

@@ -1,5 +1,6 @@
 ---
 # Part of bring_nodes_back.yml. Releases the services that a forced new cluster has parked (docs/parked_services.md).
+#   swarm_awaits_data  whether a restore has data left, without which no task may start
 - name: Look for parked services
   quorate.swarm.swarm_unpark:
   check_mode: true
@@ -19,6 +20,7 @@
 - name: Start parked tasks on the nodes with their data, and release the services
   quorate.swarm.swarm_unpark:
     host_storage: "{{ __swarm_hosts.storage }}"
+    allow_empty_volumes: "{{ false if swarm_awaits_data | bool else omit }}"
   register: __swarm_unparked
   delegate_to: "{{ __swarm_managers.through.host }}"
   run_once: true

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import r
 class Restic:
     """What the catalog uses of ResticProgram. The address of the repository is C(local:PATH)."""
 
-    def __init__(self, environment, *, timeout=0, options=()):
+    def __init__(self, environment, *, timeout=0, options=(), stall=0):
         self.folder = Path(environment["RESTIC_REPOSITORY"].removeprefix("local:"))
         self.key = hashlib.sha256(environment["RESTIC_PASSWORD"].encode()).hexdigest()
         self.environment = environment
@@ -39,6 +39,9 @@ class Restic:
         tags = set(options[-1].split(",")) if "--tag" in options else set()
         found = (json.loads(file.read_text()) for file in sorted(self.folder.glob("*.json")))
         return [snapshot for snapshot in found if tags <= set(snapshot["tags"])]
+
+    def snapshot_ids(self):
+        return {each["id"] for each in self.snapshots()}
 
     def listing(self, *options):
         return Listing(self.snapshots(*options), is_whole=True, unreadable=())

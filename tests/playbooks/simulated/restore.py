@@ -43,6 +43,7 @@ def swarm_restore(call: Call) -> Json:
     members = {member: entry for member, entry in swarm["nodes"].items() if entry["member"]}
     result = RestoreResult(
         changed=True,
+        guarded_mounts=swarm.get("guarded_mounts", {}),
         incomplete_services=swarm.get("incomplete_services", []),
         impact=[],
         cluster_id=cluster,

@@ -13,6 +13,7 @@ from ...data.docker_command import DockerCommand
 from ...data.leftover import Leftover
 from ...data.lineage import read_lineages
 from ...data.locations import Location, Volumes
+from ...data.undo_record import UndoRecord
 from ...data.workspace import remove_leftovers
 from ...engine.storage import LocalData
 from ...errors import Refused
@@ -39,6 +40,8 @@ def revert(host: Host) -> DataRestoreResult:
     )
     begun = [each for each in given if each.progress in ("moving", "moved")]
     for leftover in begun:
+        if UndoRecord.read(leftover.workspace.path).id:
+            raise Refused(_ATTEMPTED, f"{leftover.location} was overwritten in place", "Finish the restore, or undo it")
         if leftover.lacks_previous_data:
             cause = f"the previous data of {leftover.location} is no longer in {leftover.set_aside}"
             raise Refused(_ATTEMPTED, cause, "Put it back there, or finish the restore")
@@ -105,5 +108,11 @@ def _described(leftover: Leftover) -> StagedData:
     location = leftover.location
     set_aside = network.shown(leftover.set_aside)
     return StagedData(
-        location.data.kind, location.data.source, str(location.path), leftover.progress, set_aside, location.is_network
+        location.data.kind,
+        location.data.source,
+        str(location.path),
+        leftover.progress,
+        set_aside,
+        location.is_network,
+        UndoRecord.read(leftover.workspace.path).id,
     )

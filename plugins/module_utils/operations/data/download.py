@@ -13,11 +13,13 @@ from ...data.docker_command import DockerCommand, OneOff
 from ...data.image_store import pull_problem
 from ...data.locations import DATA_OPTIONS
 from ...data.repository import DataRepository
-from ...data.staging import CONTENT
+from ...data.staging import CONTENT, DOWNLOAD
 from ...data.streams import deliver
+from ...data.trimming import trim
 from ...encoding import Json
 from ...engine.client import Engine
 from ...errors import CopyFailed
+from ...parsing.excludes import Excludes
 
 #: The suboptions of one snapshot. That of a dump may have several volumes.
 _SNAPSHOT: dict[str, t.Any] = {
@@ -42,6 +44,7 @@ _SNAPSHOT: dict[str, t.Any] = {
             "labels": {"type": "dict", "default": {}},
             "lineage": {"type": "str", "default": ""},
             "chosen": {"type": "bool", "default": False},
+            "excludes": {"type": "list", "elements": "str", "default": []},
             "network": {"type": "bool", "default": False},
         },
     },
@@ -101,8 +104,9 @@ class Downloader:
 
     def load_untagged(self, image: Json, on_id: t.Callable[[str], None] | None = None) -> str:
         """Load an image, and return its ID here. `on_id` learns the likely IDs before the engine has the image."""
+        repository = self.repository.about(f"image {image_name(image)}", image["size"])
         self._loaded[image["id"]] = self.docker.load(
-            lambda write: deliver(self.repository, image["snapshot"], write, size=image["size"]),
+            lambda write: deliver(repository, image["snapshot"], write, size=image["size"]),
             attempted=f"load image {image_name(image)}",
             on_id=on_id,
         )
@@ -122,15 +126,27 @@ class Downloader:
         """The name of an image here. A saved one may be named by its recorded ID."""
         return (self.present_id(self.saved[name]) if name in self.saved else "") or name
 
+    def repository_for(self, snapshot: Json) -> DataRepository:
+        """It shows the progress under the names of the snapshot's data."""
+        self.repository.require_program()
+        return self.repository.about(data_names(snapshot), max(data["size"] for data in snapshot["data"]))
+
     def download(self, snapshot: Json, workspaces: t.Sequence[Path], paths: t.Sequence[str] = ()) -> None:
-        """Create CONTENT in the empty workspace of each volume of a snapshot. `paths` limit any but a dump."""
+        """Create CONTENT in the workspace of each volume of a snapshot. `paths` limit any but a dump.
+
+        The files of any but a dump continue from what the workspace has in DOWNLOAD.
+        """
         if snapshot["restore"]:
             self._from_dump(snapshot, [workspace / CONTENT for workspace in workspaces])
             return
-        directory = workspaces[0] / "download"
+        directory, data = workspaces[0] / DOWNLOAD, snapshot["data"][0]
+        root, repository = directory / snapshot["entry"], self.repository_for(snapshot)
+        is_repair = os.path.lexists(root)
+        if is_repair:
+            has_holes = data["size"] > data["allocated"] * 1.1
+            trim(root, repository, snapshot["snapshot"], kept=Excludes(data["excludes"]), has_holes=has_holes)
         included = [Path("/", snapshot["entry"], path) for path in paths]
-        self.repository.restore_tree(snapshot["snapshot"], directory, included)
-        root = directory / snapshot["entry"]
+        repository.restore_tree(snapshot["snapshot"], directory, included, verify=is_repair)
         if os.listdir(directory) != [snapshot["entry"]] or root.is_symlink():
             cause = f"it does not contain only the file or directory {snapshot['entry']}"
             raise CopyFailed(f"restore snapshot {snapshot['snapshot'][:8]}", cause, "Choose another recovery point")
@@ -143,19 +159,23 @@ class Downloader:
             directory.mkdir(exist_ok=True)  # two destinations may be one directory
             os.chown(directory, user, group)
             directory.chmod(data["mode"])
-        names = ", ".join(f"{data['kind']} {data['source']}" for data in snapshot["data"])
+        names = data_names(snapshot)
         attempted, remedy = f"run the restore command for {names}", "Correct it in swarm_data_services, and run again"
         mounts = {data["target"]: directory for data, directory in zip(snapshot["data"], directories)}
         size = max(data["size"] for data in snapshot["data"])
         self.docker.restore(
             OneOff(self.local_name(snapshot["image"]), snapshot["user"], mounts, snapshot["environment"]),
             snapshot["restore"],
-            lambda write: deliver(self.repository, snapshot["snapshot"], write, size=size),
+            lambda write: deliver(self.repository_for(snapshot), snapshot["snapshot"], write, size=size),
             attempted=attempted,
             remedy=remedy,
         )
         if not any(map(os.listdir, directories)):
             raise CopyFailed(attempted, "it wrote nothing to the volumes", remedy)
+
+
+def data_names(snapshot: Json) -> str:
+    return ", ".join(f"{data['kind']} {data['source']}" for data in snapshot["data"])
 
 
 def _alias(image: Json) -> str:

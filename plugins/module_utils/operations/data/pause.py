@@ -12,30 +12,29 @@ import contextlib
 import math
 import time
 import typing as t
-from pathlib import Path
 
-from ...data import partial_trees
+from ...data import trees
 from ...data.docker_command import DockerCommand
 from ...data.freezer import Freezer
+from ...data.local_copy import LocalCopy
 from ...data.locations import Location, containers_using, name_of
 from ...encoding import Json
 from ...errors import CopyFailed, DaemonFailed, EngineError, SwarmError, Unsettled
 from ...host.critical import uninterrupted
 from ...module import Host
-from ...parsing.excludes import Excludes
+from ...results.data_backup import PauseSpan
 from ...wait import watch
 
+#: Ends the remedy for a copy that does not fit into a pause, or onto the disk.
+WAYS_OUT = (
+    "use a recipe or a dump command, exclude the busy files, move the data to a file system with reflinks such as XFS, or "
+    "accept an inconsistent copy with the label quorate.swarm.backup.method=live"
+)
 _ATTEMPTS = 3
 #: Seconds beyond the pause limit after which the dead man's switch takes this process for frozen.
 _FROZEN_AFTER = 15
 #: Seconds after which an engine that does not describe a paused container is taken for deadlocked, for each attempt.
 _PATIENCE = (1, 1, 1, 1, 2, 2, 4, 8)
-
-
-class LocalCopy(t.NamedTuple):
-    location: Location
-    path: Path  #: of the copy
-    excludes: Excludes
 
 
 class _Disturbed(CopyFailed):
@@ -46,17 +45,17 @@ class Pause:
     """Makes consistent copies on one host.
 
     Attributes:
-        longest: Seconds of the longest pause so far.
+        spans: The pauses so far.
     """
 
     def __init__(self, host: Host) -> None:
         self._host, self._engine, self._limit = host, host.engine, host.params["pause_limit"]
         self._was_healthy: dict[str, str] = {}  # names by ID
         self._freezers: dict[str, Freezer | None] = {}
-        self.longest = 0.0
+        self.spans: list[PauseSpan] = []
 
-    def copy(self, targets: t.Sequence[LocalCopy], *, clear: t.Callable[[], None], timeout: float) -> None:
-        """Copy each location to its path, all at one moment. `clear` removes the result of a failed attempt.
+    def copy(self, targets: t.Sequence[LocalCopy], *, timeout: float) -> None:
+        """Copy each location to its path, all at one moment.
 
         `timeout` has the seconds for a copy during which nothing is paused.
 
@@ -67,9 +66,14 @@ class Pause:
         for dummy in range(_ATTEMPTS - 1):
             with contextlib.suppress(_Disturbed):
                 return self._attempt(targets, timeout)
-            clear()
+            for target in targets:
+                trees.remove_tree(target.path)
             time.sleep(2)
         return self._attempt(targets, timeout)
+
+    def running_writers(self, locations: t.Sequence[Location]) -> list[Json]:
+        """The containers that a copy of these locations would pause."""
+        return [each for each in containers_using(self._engine, locations, writers=True) if each["State"] == "running"]
 
     def unhealthy(self, timeout: float) -> list[str]:
         """Wait until the containers that were healthy before their pause are healthy again. Returns the others' names.
@@ -85,19 +89,17 @@ class Pause:
     def _attempt(self, targets: t.Sequence[LocalCopy], timeout: float) -> None:
         locations = [target.location for target in targets]
         attempted = f"copy {', '.join(map(str, locations))}"
-        writers = containers_using(self._engine, locations, writers=True)
-        running = [each for each in writers if each["State"] == "running"]
+        running = self.running_writers(locations)
         with self._paused(running, attempted, timeout) as deadline:
             before = self._states(locations)
             if any(status in ("running", "restarting") for status, dummy in before.values()):
                 raise _disturbed(attempted)
             try:
-                for location, path, excludes in targets:
-                    left = deadline - time.monotonic()
-                    partial_trees.copy(location.path, path, excludes, attempted=attempted, timeout=left)
+                for target in targets:
+                    target.make(attempted=attempted, timeout=deadline - time.monotonic())
             except CopyFailed as error:
                 if error.details.get("expired") and running:
-                    remedy = "Raise pause_limit, use a dump command, or use a file system with reflinks, such as XFS"
+                    remedy = f"Raise pause_limit, {WAYS_OUT}"
                     raise CopyFailed(attempted, f"the pause limit of {self._limit} s was reached", remedy) from None
                 self._require_undisturbed(locations, before, attempted)
                 raise
@@ -134,7 +136,8 @@ class Pause:
                 yield began + self._limit
             finally:
                 self._unpause(containers)
-                self.longest = max(self.longest, round(time.monotonic() - began, 3))
+                seconds_paused = round(time.monotonic() - began, 3)
+                self.spans.append(PauseSpan(sorted(map(name_of, containers)), time.time(), seconds_paused))
                 self._host.daemon.release()
 
     def _pause(self, container: Json, attempted: str) -> None:

@@ -5,31 +5,32 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import typing as t
 from pathlib import Path
 
-from ...data import network, trees
+from ...data import network
+from ...data.failures import is_interruption
 from ...data.layout import Destination, Download, Layout
 from ...data.lineage import write_lineage
 from ...data.locations import Volumes
 from ...data.lock import exclusive
 from ...data.restore_records import RestoreRecords
-from ...data.staging import CONTENT, Staging
+from ...data.staging import Staging
 from ...data.workspace import Workspace
 from ...encoding import Json
 from ...errors import CopyFailed, Refused, SwarmError
 from ...host.critical import ended_with_controller, uninterrupted
-from ...host.disk import require_room
 from ...module import Host
 from ...results.data_restore import DataRestoreResult, RestoredData
 from ...results.steps import steps_taken
 from ..recovery.obstacles import Obstacles
 from .cancel import CANCEL_STEPS
 from .download import Downloader, image_name
+from .in_place import Overwrite, obstacle_of, undo_snapshots, undo_tags
 from .release import await_release
-from .restore_checks import RestoreChecks, require_movable, require_unused
+from .restore_checks import RestoreChecks, require_movable, require_unused, unfinished_moves
+from .staged_download import StagedDownloads, disk_errors
 
 _ATTEMPTED = "restore data on this node"
 
@@ -38,7 +39,7 @@ def restore_data(host: Host) -> DataRestoreResult:
     state = host.params["state"]
     if state == "released":
         return await_release(host)
-    has_next_step = state in ("downloaded", "reserved", "moved", "reverted")
+    has_next_step = state in ("downloaded", "reserved", "saved", "moved", "reverted")
     only_reads = host.check or state == "listed"
     with ended_with_controller(), exclusive(host.params["run"], reserve=has_next_step, check=only_reads):
         if state in CANCEL_STEPS:
@@ -55,7 +56,12 @@ class _DataRestore:
         self._host, self._params, self._steps = host, host.params, host.steps
         self._volumes = Volumes(host.engine, host.state.path.parent)
         self._downloader = Downloader(host.params)
-        self._layout = Layout(self._volumes, host.params["snapshots"])
+        snapshots = host.params["snapshots"]
+        if host.params["undo"]:
+            snapshots = undo_snapshots(self._downloader.repository, host.params)
+        self._layout = Layout(self._volumes, snapshots)
+        self._records = RestoreRecords(self._volumes.root)
+        self._awaited = {each for each in self._layout.destinations if self._records.is_postponed(each.location.path)}
         self._checks = RestoreChecks(host, self._volumes, self._downloader, self._layout)
         self._replaces = host.params["existing"] == "set_aside"
         #: The downloads that will be put in place, each with the parts that are not kept. One that fails is taken out.
@@ -64,19 +70,29 @@ class _DataRestore:
         self._images: dict[str, Json] = {}
         #: Why a download, or an image by its name, has failed.
         self._problems: dict[Download | str, SwarmError] = {}
+        self._overwrites: dict[Download, Overwrite] = {}
+        self._postponed: set[Download] = set()
+        #: The failed downloads that a later run continues.
+        self._interrupted: set[Download] = set()
 
     def run(self) -> DataRestoreResult:
-        if self._params["state"] == "cleaned":
+        state = self._params["state"]
+        if state == "cleaned":
             return DataRestoreResult(changed=self._clean(self._layout.downloads))
         self._choose()
         with self._steps.step("check"):
             self._check()
         replaced = {staging for staging in self._stagings if self._has_previous_data(staging)}
         unregistered = self._unregistered()
-        is_moving = self._params["state"] != "downloaded" and not self._host.check
+        is_moving = state in ("restored", "moved") and not self._host.check
         if not self._host.check:
             self._load_images()
             self._download_all()
+        if self._overwrites and not self._host.check:
+            if state == "downloaded":
+                self._prepare_overwrites()
+            else:
+                self._overwrite(only_saves=state == "saved")
         if is_moving:
             self._put_in_place()
             self._record()
@@ -87,7 +103,10 @@ class _DataRestore:
             changed=bool(self._wanted or self._images or unregistered),
             failed_images=self._image_problems(),
             missing_paths=self._missing_paths(),
-            notes=[note for download in self._wanted for note in self._mount_notes(download, replaced)],
+            notes=[
+                *(note for download in self._wanted for note in self._mount_notes(download, replaced)),
+                *self._in_place_notes(replaced),
+            ],
         )
         if is_moving and not self._params["resume"]:
             self._clean(self._layout.downloads)
@@ -107,6 +126,10 @@ class _DataRestore:
                 missing.append(download)
         return missing
 
+    @property
+    def _pending_overwrites(self) -> list[Overwrite]:
+        return [self._overwrites[each] for each in self._missing if each in self._overwrites]
+
     def _choose(self) -> None:
         """Decide which data is kept, and which images are loaded."""
         in_use = self._checks.users(part for download in self._layout.downloads for part in download.parts)
@@ -121,23 +144,39 @@ class _DataRestore:
                 deciding = [staging for staging in stagings if not staging.is_in_place] or stagings
             # The volumes of a dump belong together.
             if any(staging.is_half_moved for staging in stagings) or not any(map(is_occupied, deciding)):
-                self._wanted[download] = stagings
+                if download.snapshot["snapshot"] in self._params["postponed"] and self._layout.stands_alone(download):
+                    self._postponed.add(download)
+                else:
+                    self._wanted[download] = stagings
+        if self._params["in_place"] and self._replaces:
+            self._choose_overwrites()
         if self._volumes.is_engine_up:
             self._images = {image_name(each): each for each in self._params["images"] if self._downloader.lacks(each)}
+
+    def _choose_overwrites(self) -> None:
+        """An empty place, and one with a finished download beside it, need no more space in the ordinary way."""
+        missing = self._missing
+        for download in (each for each in self._wanted if not obstacle_of(each)):
+            overwrite, staging = Overwrite(self._host, self._volumes, self._downloader, download), download.stagings[0]
+            if staging.is_taken or (staging.has_content if download in missing else overwrite.undo_id):
+                self._overwrites[download] = overwrite
 
     def _check(self) -> None:
         """Refuse with every obstacle, before anything is changed. With keep_going, one of a single item fails only that."""
         missing = self._missing
-        if self._params["state"] == "moved" and (missing or self._images):
+        staged = [each for each in missing if each not in self._overwrites]
+        if self._params["state"] in ("saved", "moved") and (staged or self._images):
             raise Refused(_ATTEMPTED, "a download is missing, or was removed", "Run again from the beginning")
         if self._wanted and not self._volumes.is_engine_up:
             names = ", ".join(map(str, self._wanted))
             raise Refused(f"restore {names}", "the engine of this host is down", "Start it, and run again")
         obstacles = Obstacles(_ATTEMPTED)
         obstacles.add(*self._checks.in_use(self._stagings))
-        for staging in (each for download in missing for each in download.parts if each.is_half_moved):
-            cause = "the restore of another recovery point was interrupted while it moved the files"
-            obstacles.add(Refused(f"replace {staging.location}", cause, "Finish that restore first"))
+        for download in missing:
+            obstacles.add(*unfinished_moves(download, is_in_place=download in self._overwrites))
+        for overwrite in self._pending_overwrites:
+            with obstacles.noted():
+                overwrite.require_storable()
         with obstacles.noted():
             for item, error in self._checks.lost_snapshots(missing, list(self._images.values())):
                 self._fail(item, error)
@@ -151,7 +190,8 @@ class _DataRestore:
         if not self._params["keep_going"]:
             obstacles.add(*self._problems.values())
         with obstacles.noted():
-            self._checks.require_room(self._missing, list(self._images.values()))
+            reused = {each: self._overwrites[each].reusable_bytes for each in self._missing if each in self._overwrites}
+            self._checks.require_room(self._missing, list(self._images.values()), reused)
         if obstacles:
             raise obstacles.error()
 
@@ -179,7 +219,7 @@ class _DataRestore:
                 self._go_on_without(name, error)
 
     def _download_all(self) -> None:
-        for download in self._missing:
+        for download in (each for each in self._missing if each not in self._overwrites):
             if download not in self._wanted:  # it has failed with the copy around it
                 continue
             try:
@@ -197,62 +237,39 @@ class _DataRestore:
                         self._fail(inner, error)
 
     def _download(self, download: Download) -> None:
-        """Leave a whole download or none. Raises CopyFailed, or Refused if a disk lacks the room."""
-        stagings = self._wanted[download]
-        if download.snapshot["restore"]:
-            self._downloader.docker.remove_one_off()
         try:
-            with _disk_errors(f"restore {download}"):
-                for staging in stagings:
-                    staging.begin()
-                self._fetch(download)
-                for staging in download.stagings:
-                    self._layout.require_same_approaches(staging)
-                for mount in (staging for staging in stagings if staging in download.mounts):
-                    self._copy_to_mount(download.mounts[mount], mount)
-                for staging in stagings:
-                    staging.mark_ready()
+            StagedDownloads(self._params, self._volumes, self._downloader, self._layout).run(
+                download, self._wanted[download]
+            )
         except BaseException as error:
-            if isinstance(error, CopyFailed) and error.attempted.startswith("run restic"):
-                error.attempted += f" for {download}"
+            if download.stagings[0].is_partial and is_interruption(error):
+                self._interrupted.add(download)
             self._clean([download])
             raise
 
-    def _fetch(self, download: Download) -> None:
-        """A restore command cannot see a private mount, so it builds the files in the data root."""
-        snapshot, workspaces = download.snapshot, self._workspaces(download)
-        if not snapshot["restore"] or not any(each.location.is_private_mount for each in download.stagings):
-            self._downloader.download(snapshot, workspaces)
-            return
-        attempted, timeout = f"restore {download}", self._params["transfer_timeout"]
-        with Workspace.in_data_root(self._volumes, "restore", str(download)).temporary() as scratch:
-            require_room(scratch, sum(data["allocated"] for data in snapshot["data"]), attempted=attempted)
-            directories = [scratch / str(number) for number in range(len(workspaces))]
-            for directory in directories:
-                directory.mkdir()
-            self._downloader.download(snapshot, directories)
-            for directory, workspace in zip(directories, workspaces):
-                trees.copy_tree(directory / CONTENT, workspace / CONTENT, attempted=attempted, timeout=timeout)
+    def _prepare_overwrites(self) -> None:
+        """Find out before any service is stopped whether the repository takes data from this node."""
+        untouched = [each for each in self._pending_overwrites if not each.staging.is_taken]
+        if untouched:
+            self._downloader.repository.store_note(undo_tags(self._params))
+        for overwrite in untouched:
+            if not overwrite.undo_id or not self._params["resume"]:
+                overwrite.staging.discard()
 
-    def _workspaces(self, download: Download) -> list[Path]:
-        """One for each destination of a snapshot. What a dump builds for a path that another one has is dropped."""
-        workspaces = []
-        for number, destination in enumerate(self._layout.requested_for(download)):
-            if destination.download is download:
-                workspaces.append(destination.staging.workspace.path)
-            else:
-                workspaces.append(download.stagings[0].workspace.path / f"unused-{number}")
-                workspaces[-1].mkdir()
-        return workspaces
-
-    def _copy_to_mount(self, outer: Staging, mount: Staging) -> None:
-        """Stage a part of a download on the file system that is mounted there. Without such a part, the mount stays as it is."""
-        source = outer.staged(mount.location.path)
-        if source.is_dir() and os.path.realpath(source) == str(source):
-            attempted = f"restore {mount.location.path} of {outer.location}"
-            require_room(mount.workspace.path, trees.allocated_bytes(source), attempted=attempted)
-            trees.copy_tree(source, mount.content, attempted=attempted, timeout=self._params["transfer_timeout"])
-            self._layout.require_same_approaches(mount)
+    def _overwrite(self, *, only_saves: bool) -> None:
+        overwrites = self._pending_overwrites
+        require_unused(
+            self._volumes, [each.staging for each in overwrites], replaces=True, timeout=self._params["wait_timeout"]
+        )
+        for overwrite in overwrites:
+            location = overwrite.staging.location
+            with disk_errors(f"restore {location} in place"):
+                with self._steps.step(f"store the current data of {location}"):
+                    overwrite.save()
+                if not only_saves:
+                    require_unused(self._volumes, [overwrite.staging], replaces=True, timeout=0)
+                    with self._steps.step(f"overwrite {location}"):
+                        overwrite.run()
 
     def _put_in_place(self) -> None:
         stagings = self._stagings
@@ -281,11 +298,13 @@ class _DataRestore:
             if each.given["lineage"] and each.download not in self._problems and each.staging.is_in_place:
                 lineage, is_chosen = each.given["lineage"], each.given["chosen"]
                 write_lineage(self._volumes, each.location, lineage, is_restore=True, is_chosen=is_chosen)
-        records = RestoreRecords(self._volumes.root)
+        records = self._records
         paths = [destination.location.path for destination in self._layout.destinations]
         for path in (*paths, *(Path(os.path.realpath(path)) for path in self._params["required_paths"])):
             download, staging = self._layout.owner(path) or (None, None)
-            if staging is not None and download in self._problems:
+            if download in self._postponed:
+                records.note_postponed(path)
+            elif staging is not None and download in self._problems:
                 records.note_failed(path, staging.holes)
             elif staging is not None and (staging.is_in_place or staging.has_content):
                 records.note_complete(path)
@@ -301,9 +320,26 @@ class _DataRestore:
         if destination.download in self._problems:
             return RestoredData(data.kind, data.source, "failed", problem=str(self._problems[destination.download]))
         set_aside = network.shown(staging.set_aside) if staging.is_in_place else ""
+        if destination.download in self._postponed:
+            return RestoredData(data.kind, data.source, "postponed")
+        if overwrite := self._overwrites.get(destination.download):
+            return RestoredData(data.kind, data.source, "overwritten", set_aside, undo=overwrite.undo_id)
         if destination.download not in self._wanted:
-            return RestoredData(data.kind, data.source, "kept", set_aside)
-        return RestoredData(data.kind, data.source, "replaced" if staging in replaced else "restored", set_aside)
+            return RestoredData(data.kind, data.source, "kept", set_aside, was_postponed=destination in self._awaited)
+        return RestoredData(
+            data.kind,
+            data.source,
+            "replaced" if staging in replaced else "restored",
+            set_aside,
+            was_postponed=destination in self._awaited,
+        )
+
+    def _in_place_notes(self, replaced: t.Container[Staging]) -> t.Iterator[str]:
+        for download in self._wanted if self._params["in_place"] else ():
+            if download.stagings[0] in replaced and obstacle_of(download):
+                yield f"The copy of {download} is not restored in place, because {obstacle_of(download)}."
+        if self._overwrites and not self._downloader.repository.repairs_files:
+            yield "restic is older than 0.17 here, so a restore in place downloads all files while the services are stopped."
 
     def _image_problems(self) -> dict[str, str]:
         """By name: the images that have failed, and those that are here under an ID by which no service finds them."""
@@ -333,7 +369,8 @@ class _DataRestore:
         return [f"The mount {path} inside {download} {outcome}." for path, outcome in sorted(outcomes.items())]
 
     def _missing_paths(self) -> list[str]:
-        pending = {staging.location.path: staging for staging in self._stagings if not staging.is_in_place}
+        coming = [*self._stagings, *(staging for download in self._postponed for staging in download.stagings)]
+        pending = {staging.location.path: staging for staging in coming if not staging.is_in_place}
         return [path for path in self._params["required_paths"] if not self._will_exist(path, pending)]
 
     @staticmethod
@@ -349,10 +386,11 @@ class _DataRestore:
         )
 
     def _clean(self, downloads: t.Iterable[Download]) -> bool:
-        """Remove the workspaces, unless a part of the data is only half in place. Returns whether there were any."""
+        """Remove the workspaces, except those that a later run needs. Returns whether there were any."""
         is_found, is_allowed = False, self._volumes.is_engine_up and not self._host.check
         for download in downloads:
-            if any(staging.is_half_moved for staging in download.parts):
+            is_continued = download in self._interrupted or download in self._postponed
+            if is_continued or any(staging.is_half_moved for staging in download.parts):
                 continue
             for staging in download.parts:
                 # Release 1.0.0 downloaded to the data root even for a volume on another disk.
@@ -362,11 +400,3 @@ class _DataRestore:
                     staging.discard()
                     former.remove()
         return is_found
-
-
-@contextlib.contextmanager
-def _disk_errors(attempted: str) -> t.Iterator[None]:
-    try:
-        yield
-    except OSError as error:
-        raise CopyFailed(attempted, str(error), "Check the path, its permissions and the free space") from error

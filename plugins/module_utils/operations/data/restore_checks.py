@@ -21,10 +21,15 @@ from ...host.disk import require_room
 from ...module import Host
 from ...wait import watch
 from .download import Downloader, image_name
+from .in_place import obstacle_of
 
 _IMAGE_REMEDY = (
     "Start its registry, or log in to a private one with docker login as root on this host, or load the image with docker load."
     " Then run again"
+)
+_WITHOUT_ROOM = (
+    ", but keep the current data. Or set in_place=true, which stores it in the repository and then overwrites it. For "
+    "single files, use quorate.swarm.restore_files"
 )
 
 
@@ -70,7 +75,10 @@ class RestoreChecks:
         if self._image_problems[name]:
             raise Refused(f"run the restore command for {download}", self._image_problems[name], _IMAGE_REMEDY)
 
-    def require_room(self, downloads: t.Iterable[Download], images: t.Sequence[Json]) -> None:
+    def require_room(
+        self, downloads: t.Sequence[Download], images: t.Sequence[Json], reused: t.Mapping[Download, int]
+    ) -> None:
+        """`reused` has the bytes that each restore in place takes over from the current data."""
         needs: list[tuple[Path, int, str]] = []
         if images:  # the engine unpacks an image before it stores the layers
             store = image_store(self._host.engine, self._volumes.root)
@@ -82,13 +90,31 @@ class RestoreChecks:
                     workspace = download.stagings[0].workspace
                 partial = trees.allocated_bytes(workspace.path) if workspace.path.exists() else 0
                 size = self._downloader.needed_bytes(download.snapshot, destination.given) - partial
-                needs.append((workspace.disk, size, str(destination.location)))
+                needs.append((workspace.disk, max(0, size - reused.get(download, 0)), str(destination.location)))
         by_device = collections.defaultdict(list)
         for need in needs:
             by_device[need[0].stat().st_dev].append(need)
         for own in by_device.values():
             disks, sizes, names = zip(*own)
-            require_room(disks[0], sum(sizes), attempted=f"restore {', '.join(names)} in {disks[0]}")
+            try:
+                require_room(disks[0], sum(sizes), attempted=f"restore {', '.join(names)} in {disks[0]}")
+            except Refused as error:
+                if any(
+                    each not in reused and each.stagings[0].has_content and not obstacle_of(each) for each in downloads
+                ):
+                    error.remedy += _WITHOUT_ROOM
+                raise
+
+
+def unfinished_moves(download: Download, *, is_in_place: bool) -> t.Iterator[Refused]:
+    """A refusal for each part that an interrupted run has half replaced. A restore in place continues another."""
+    for staging in (each for each in download.parts if each.is_half_moved):
+        attempted = f"replace {staging.location}"
+        if not staging.is_taken:
+            cause = "the restore of another recovery point was interrupted while it moved the files"
+            yield Refused(attempted, cause, "Finish that restore first")
+        elif not is_in_place:
+            yield Refused(attempted, "its restore in place is unfinished", "Run restore_data with in_place=true")
 
 
 def require_movable(staging: Staging, verb: str = "restore") -> None:

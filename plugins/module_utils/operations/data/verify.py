@@ -14,6 +14,7 @@ from ...data.docker_command import OneOff
 from ...data.failures import is_fault_of_host
 from ...data.locations import Volumes
 from ...data.lock import exclusive
+from ...data.repository import STREAM
 from ...data.staging import CONTENT
 from ...data.workspace import Workspace, remove_leftovers
 from ...encoding import Json
@@ -63,11 +64,13 @@ class DataVerification:
         try:
             with self._host.steps.step(f"verify {_names(snapshots)}"):
                 if self._host.check:
-                    self._require_room(snapshots)
                     self._downloader.repository.require_snapshots(
                         {each["snapshot"]: _names([each]) for each in snapshots}
                     )
-                    return TrialResult("untested")
+                    shortage = self._shortage(snapshots)
+                    return TrialResult("untested", limitation=shortage)
+                if shortage := self._shortage(snapshots):
+                    return self._read(trial, snapshots, shortage)
                 limitations = self._try(trial, snapshots)
         except Refused as error:
             return TrialResult("untested", str(error))
@@ -76,6 +79,22 @@ class DataVerification:
         return TrialResult(
             "checked" if trial["check"] else "restored", limitation=abridged(limitations, separator="; ")
         )
+
+    def _shortage(self, snapshots: t.Sequence[Json]) -> str:
+        """Why these snapshots do not fit on this host, as a clause; empty if they do."""
+        try:
+            self._require_room(snapshots)
+        except Refused as error:
+            return error.cause
+        return ""
+
+    def _read(self, trial: Json, snapshots: t.Sequence[Json], shortage: str) -> TrialResult:
+        for snapshot in snapshots:
+            entry = STREAM if snapshot["restore"] else snapshot["entry"]
+            self._downloader.repository_for(snapshot).read_all(snapshot["snapshot"], entry)
+        untested = ["the restore command" if any(each["restore"] for each in snapshots) else "writing the files"]
+        untested += ["the check command"] if trial["check"] else []
+        return TrialResult("read", limitation=f"{shortage}, so this did NOT test {' or '.join(untested)}")
 
     def _require_room(self, snapshots: t.Sequence[Json]) -> None:
         needed = sum(self._downloader.needed_bytes(each, data) for each in snapshots for data in each["data"])

@@ -24,7 +24,7 @@ from ...engine.model import Task, is_job
 from ...engine.placement import ENDED, REPLACED, Place, constraints_of, qualifies
 from ...engine.purpose import Purpose, purpose_of, restart_condition
 from ...engine.running_tasks import by_service, is_restarted
-from ...engine.storage import Policy
+from ...engine.storage import Policy, local_data, mounts_of, rendered
 from ...moment import moment
 from ...raft import edits
 from ...raft.protobuf import Region
@@ -232,6 +232,24 @@ class ParkingPlan:
         """The part of the impact on global services, which cannot be parked."""
         effects = [each for each in self.impact.effects if "Global" in self._services[each.service_id]["Spec"]["Mode"]]
         return dataclasses.replace(self.impact, effects=tuple(effects))
+
+    @property
+    def guarded_mounts(self) -> dict[str, bool]:
+        """For the source of each mount, whether all its tasks wait until the data is there. Templates of tasks stay."""
+        blocked = {
+            service["ID"]
+            for service, parking in self.parked
+            if parking.blocked and all(slot.hostname for slot in parking.slots)
+        }
+        found: dict[str, bool] = {}
+        for service in self._workloads.services:
+            spec = service["Spec"]
+            local = {each.source for each in local_data(spec, self._workloads.policy)}
+            for mount in (each for each in mounts_of(spec) if each.get("Source")):
+                source = rendered(mount["Source"], {"Service.Name": spec["Name"]})
+                is_guarded = service["ID"] in blocked and source in local
+                found[source] = found.get(source, True) and is_guarded
+        return found
 
     def lines(self) -> list[str]:
         """What will happen to the applications."""

@@ -157,6 +157,7 @@ class Restore(ForceNewCluster):
             revoked_join_tokens=self._revoked_join_tokens(opened, found),
             incomplete_services=self.incomplete_services,
             impact=self.findings.impact or [],
+            guarded_mounts=self.parking.guarded_mounts if self.parking else {},
             manifest=Manifest.without_files(archive.manifest or {}),
             steps=steps_taken(self.steps),
         )

@@ -23,6 +23,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed, ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_directory
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import (
     INDEX,
     LOCKS,
@@ -31,8 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_
     damaged_files,
     files_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES
 
 #: A file that is deleted when recovery points are removed, because restic has to write before it frees anything.
 RESERVE = "reserve"
@@ -185,6 +185,12 @@ def uploading(path: Path) -> t.Iterator[None]:
                 os.rename(name, Path(name).with_suffix(_SYNCED))
 
 
+def is_ready(path: Path) -> bool:
+    """Whether both repositories exist, and have no lock that might have to be removed."""
+    parts = path / POINTS, path / VOLUMES
+    return all((part / "config").is_file() and not any(files_of(part, LOCKS)) for part in parts)
+
+
 def tidy(path: Path, volumes: t.Callable[[], ResticProgram]) -> list[str]:
     """Remove the damaged files and the locks that failed uploads have left. Returns warnings, and raises nothing.
 
@@ -225,6 +231,9 @@ def _clear_failed_uploads(path: Path, volumes: t.Callable[[], ResticProgram]) ->
         if status.st_mtime >= began and _is_lock_of_a_node(lock, volumes()):
             lock.unlink(missing_ok=True)
     _sync_packs(repository, unsynced)
+    if not indexed and _bytes_since(repository, unsynced) >= _TWO_PACKS:
+        with contextlib.suppress(SwarmError):  # the next upload would only send them again
+            volumes().run_once(["rebuild-index", "--quiet"])
     for record in uploads:
         record.unlink()
     count = len(indexed) + len(others)
@@ -233,6 +242,12 @@ def _clear_failed_uploads(path: Path, volumes: t.Callable[[], ResticProgram]) ->
     return [
         f"Removed {count} damaged file{'' if count == 1 else 's'} from {repository}, which an interrupted upload had left"
     ]
+
+
+def _bytes_since(repository: Path, time: float) -> int:
+    if time == math.inf:
+        return 0
+    return sum(status.st_size for dummy, status in files_of(repository, PACKS) if status.st_mtime >= time)
 
 
 def _is_lock_of_a_node(lock: Path, restic: ResticProgram) -> bool:

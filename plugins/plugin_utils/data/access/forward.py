@@ -67,6 +67,20 @@ def forwarded(connection: t.Any, port: int, address: str = LOOPBACK) -> t.Iterat
                 _request(connection, socket, "exit")
 
 
+@contextlib.contextmanager
+def kept_alive(connection: t.Any) -> t.Iterator[None]:
+    """Let new ssh connections survive a firewall's idle limit, and end when the node is gone. The user's values win."""
+    if connection.transport.rpartition(".")[2] != "ssh":
+        yield
+        return
+    before = connection.get_option("ssh_extra_args") or ""
+    connection.set_option("ssh_extra_args", f"{before} -o ServerAliveInterval=30 -o ServerAliveCountMax=10")
+    try:
+        yield
+    finally:
+        connection.set_option("ssh_extra_args", before)
+
+
 def open_relay(connection: t.Any, address: str, port: int, *, idle_timeout: int) -> tuple[str, int]:
     """Forward a loopback port of the controller to an address of the node, beyond the end of the task.
 

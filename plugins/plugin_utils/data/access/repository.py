@@ -12,6 +12,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import hashlib
+import math
 import os
 import re
 import secrets
@@ -41,6 +42,8 @@ POINTS, VOLUMES = "points", "volumes"
 #: What messages call the repository that the nodes write.
 MAIN = "swarm_data_repository"
 _LIMITS = ("limit_upload", "limit_download")
+#: Seconds without progress after which a transfer ends. restic itself retries for a quarter of an hour.
+_STALL_TIMEOUT = 1200
 _KEYS = frozenset(
     {
         *LOCATIONS,
@@ -50,6 +53,7 @@ _KEYS = frozenset(
         "environment",
         "initialize",
         "timeout",
+        "stall_timeout",
         *NODE_KEYS,
         *_LIMITS,
         *KEEP,
@@ -84,6 +88,7 @@ class Repository:
     password_file: str = ""  #: where the given password was read, if in a file
     limit_upload: int = 0  #: KiB/s, as is the following
     limit_download: int = 0
+    stall_timeout: int = 0  #: 0 if `timeout` limits a whole transfer
 
     @classmethod
     def parse(cls, value: t.Any, variable: str = MAIN) -> Repository:
@@ -111,6 +116,7 @@ class Repository:
             password_file=parse_path(given.get("password_file")),
             limit_upload=_limit(given, "limit_upload", attempted),
             limit_download=_limit(given, "limit_download", attempted),
+            stall_timeout=given.get("stall_timeout", 0 if "timeout" in given else _STALL_TIMEOUT),
         )
 
     def __str__(self) -> str:
@@ -178,15 +184,20 @@ class Repository:
 
     def restic(self, part: str) -> ResticProgram:
         """restic on the controller."""
-        return ResticProgram(self._restic_environment(part), timeout=self.timeout, options=self._limits)
+        return self._program(self._restic_environment(part), self._limits)
 
     def restic_with_source(self, source: Repository, address: str, credentials: t.Mapping[str, str]) -> ResticProgram:
         """restic for copies into VOLUMES, from the VOLUMES of another repository at this address."""
         of_source = {"RESTIC_FROM_REPOSITORY": address, "RESTIC_FROM_PASSWORD": source.node_password}
         environment = {**self._restic_environment(VOLUMES), **credentials, **self.environment, **of_source}
+        environment["RESTIC_PROGRESS_FPS"] = "0.2"
         download = 0 if source.is_directory else source.limit_download
         limits = bandwidth_options(upload=self.limit_upload, download=download)
-        return ResticProgram(environment, timeout=self.timeout, options=limits)
+        return self._program(environment, limits)
+
+    def _program(self, environment: t.Mapping[str, str], options: t.Sequence[str]) -> ResticProgram:
+        timeout = math.inf if self.stall_timeout else self.timeout
+        return ResticProgram(environment, timeout=timeout, options=options, stall=self.stall_timeout)
 
     def _restic_environment(self, part: str) -> dict[str, str]:
         password = self.password if part == POINTS else self.node_password
@@ -206,6 +217,7 @@ class Repository:
             "password": self.node_password,
             "environment": [f"{name}={value}" for name, value in variables.items()],
             "transfer_timeout": self.timeout,
+            "stall_timeout": self.stall_timeout,
             "limit_upload": self.limit_upload,
             "limit_download": self.limit_download,
         }

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
     secrets_in,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_of
+from ansible_collections.quorate.swarm.plugins.module_utils.data.progress import line_by_line
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import has_come
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import (
@@ -35,6 +36,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import address_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_storage import place_sheet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer_progress import CopyProgress, Show
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint, newest_first
@@ -52,7 +54,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 class Source:
     """The points of one swarm in the main repository, read once for all copies. Its attributes raise SwarmError."""
 
-    def __init__(self, catalog: Catalog, cluster_id: str, sheet: str, temporary: t.Callable[[], str]) -> None:
+    def __init__(
+        self,
+        catalog: Catalog,
+        cluster_id: str,
+        sheet: str,
+        temporary: t.Callable[[], str],
+        show: Show = lambda line: None,
+    ) -> None:
+        self.show = show
         self.catalog, self.cluster_id, self.sheet, self._temporary = catalog, cluster_id, sheet, temporary
 
     @functools.cached_property
@@ -87,6 +97,8 @@ def update_copies(source: Source, settings: Settings, *, takes_all: bool, check_
             outcome.is_created = target.prepare(check_mode=check_mode)
             if not check_mode:
                 _Update(source, target, outcome, takes_all=takes_all).run()
+            elif not outcome.is_created:
+                target.listed()
     return CopiedPoints(outcomes, changed=any(check_mode or each.is_created or each.copied for each in outcomes))
 
 
@@ -147,12 +159,16 @@ class _Update:
 
     def _copy(self, batch: t.Sequence[ListedPoint]) -> None:
         """A point that fails does not hold back the others."""
-        transferred = []
+        transferred, progress = (
+            [],
+            CopyProgress(f"copying a snapshot to {self._target.repository.label}", self._source.show),
+        )
         with _copier(self._source.catalog.repository, self._target.repository) as restic:
             for listed in batch:
                 with _noted(self._outcome, f"Recovery point {listed.id}: "):
                     if snapshots := self._source.catalog.read(listed).snapshots:
-                        restic.run(["copy", "--quiet", "--no-lock", *sorted(snapshots)])  # it still locks the target
+                        # It still locks the target.
+                        restic.run(["copy", "--no-lock", *sorted(snapshots)], output=line_by_line(progress.take))
                     transferred.append(listed)
         if not transferred:
             return

@@ -120,6 +120,7 @@ class NewPoint:
                 self.images.selected.intersection(name for image in images for name in image.services),
             ),
             bind_sources=list(dict.fromkeys(self._bind_sources())),
+            added=sum(result.added for result in self.results.values()),
             declarations=Declarations(
                 self.shared.swarm_disposable_volumes,
                 self.shared.swarm_shared_volumes,

@@ -9,15 +9,10 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
-    Copy,
-    Point,
-    excluding,
-    size_text,
-    tags_of,
-)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, excluding, tags_of
 
 _METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
 
@@ -100,8 +95,9 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
             yield f"WARNING: {image.limitation}"
 
 
-def copy_line(point: Point, copy: Copy) -> str:
-    line = f"{point.describe(copy)}: {size_text(copy.size)}, {_METHODS[copy.method]}{excluding(copy.excludes)}"
+def copy_line(point: Point, copy: Copy, *, is_unpaused: bool = False) -> str:
+    method = "consistent without a pause" if is_unpaused else _METHODS[copy.method]
+    line = f"{point.describe(copy)}: {size_text(copy.size)}, {method}{excluding(copy.excludes)}"
     if copy.is_network:
         line += "; network storage, read once for all nodes"
         if copy.method == "pause":

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import typing as t
 from pathlib import Path
@@ -22,7 +23,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import (
     Catalog,
     Inventory,
-    at_once,
     with_full_ids,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import Damage
@@ -33,7 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging 
 def open_repository(catalog: Catalog, cluster_ids: t.Sequence[str], *, check_mode: bool) -> OpenedRepository:
     """Open or create it, and read the ledgers and reviews of these swarms. Raises SwarmError."""
     is_created = catalog.prepare(check_mode=check_mode)
-    listed = catalog.listed() if cluster_ids and not (is_created and check_mode) else []
+    listed = catalog.listed() if not is_created or (cluster_ids and not check_mode) else []
     opened = OpenedRepository(is_created, place=Place.of(catalog.repository))
     for cluster_id in cluster_ids:
         own = [each for each in listed if each.cluster_id == cluster_id]
@@ -65,16 +65,25 @@ def store(
     The stored point has full snapshot IDs, and a failure for each snapshot that is missing or damaged. With `takes_all`, retention
     applies to the points of all series. Raises SwarmError.
     """
-    inventory, (damage, lines) = at_once(lambda: catalog.inventory(point.cluster_id), lambda: _damage(catalog))
+    inventory = catalog.inventory(point.cluster_id)
+    damage, lines = _damage(catalog)
     lines += _future_warnings(inventory, point)
     point = with_full_ids(point, inventory.snapshots.data.get(point.id, []))
     point = dataclasses.replace(point, failures=[*point.failures, *damage.failures_of(point)])
     point = _without_removed_data(catalog, inventory, point)
-    new = catalog.write(point, archive, staging, sheet)
+    unnamed = set(inventory.snapshots.data.get(point.id, ())) - point.snapshots
+    new = catalog.write(point, archive, staging, sheet, len(unnamed))
     sheet_line = place_sheet(catalog.repository, point.cluster_id, sheet) if sheet else ""
     if damage:
         return StoredPoint(
             point, [], retention_lines=lines, sheet_line=sheet_line, damage=damage.describe(catalog.repository)
+        )
+    if any(each.run == point.id for each in inventory.notes.unfinished):
+        with contextlib.suppress(SwarmError):  # locked or append-only, which costs at most ten minutes of the upload
+            catalog.index_uploads()
+    if undo := sorted({each.run for each in inventory.notes.undo if each.cluster_id == point.cluster_id}):
+        lines.append(
+            f"Kept the data from before the restores in place {', '.join(undo)}. quorate.swarm.remove_points removes it"
         )
     try:
         pruned = apply_retention(
@@ -87,7 +96,7 @@ def store(
 
 def _damage(catalog: Catalog) -> tuple[Damage, list[str]]:
     """With a warning if the check itself fails, which must not cost the point."""
-    check = DamageCheck(catalog.repository)
+    check = DamageCheck(catalog.repository, catalog.last_listing)
     try:
         return check.check(), []
     except SwarmError as error:

@@ -219,6 +219,7 @@ class Point:
     bind_sources: list[BindSource] = dataclasses.field(default_factory=list)
     declarations: Declarations = dataclasses.field(default_factory=Declarations)  #: empty before release 1.2.0
     review: Review | None = None  #: None before release 1.2.0
+    added: int = 0  #: bytes that were new to the repository; 0 before release 1.2.0
 
     @classmethod
     def parse(cls, text: bytes, name: str) -> Point:
@@ -347,6 +348,11 @@ def tag_value(snapshot: t.Mapping[str, t.Any], name: str) -> str:
     return next((tag.partition("=")[2] for tag in snapshot.get("tags") or () if tag.startswith(f"{name}=")), "")
 
 
+def with_tags(snapshots: t.Iterable[dict[str, t.Any]], *tags: str) -> list[dict[str, t.Any]]:
+    """The entries of restic snapshots that have all these tags."""
+    return [each for each in snapshots if set(tags).issubset(each.get("tags") or ())]
+
+
 def serial_of(snapshot: t.Mapping[str, t.Any]) -> int:
     """The number of a record's snapshot. Records are numbered, because the clocks of controllers may differ."""
     text = tag_value(snapshot, "serial")
@@ -356,11 +362,3 @@ def serial_of(snapshot: t.Mapping[str, t.Any]) -> int:
 def excluding(patterns: t.Sequence[str]) -> str:
     """Continues the description of a copy; empty without patterns."""
     return f", excluding {', '.join(patterns)}" if patterns else ""
-
-
-def size_text(size: int) -> str:
-    """A number of bytes for people."""
-    for unit, factor in (("TB", 10**12), ("GB", 10**9), ("MB", 10**6)):
-        if size >= factor:
-            return f"{size / factor:.1f} {unit}"
-    return f"{size / 1000:.0f} kB" if size >= 1000 else f"{size} B"

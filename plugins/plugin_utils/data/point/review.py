@@ -9,6 +9,7 @@ import dataclasses
 import hashlib
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import copied_together
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
@@ -20,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     Review,
     Standing,
     created_of,
-    size_text,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import ARCHIVE
 

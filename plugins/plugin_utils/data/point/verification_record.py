@@ -9,6 +9,7 @@ import dataclasses
 import json
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
@@ -29,6 +30,8 @@ class Verified:
     time: str
     point: str  #: ID
     result: t.Literal["checked", "restored", "failed"]
+    #: True if `restored` stands for a copy that was read without being written.
+    is_only_read: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 
     @property
     def data(self) -> LocalData:
@@ -62,9 +65,10 @@ class VerificationRecord:
 
     def updated(self, new: t.Iterable[Verified]) -> VerificationRecord:
         """Replace the entries of these volumes, and keep the others. A failure stays until the same copy passes."""
-        entries = {_key(each): each for each in new}
-        renewed = {key[:-1] for key in entries}
         failed = {_key(each)[:-1] for each in self.volumes if each.result == "failed"}
+        # Reading a copy does not repeat the test that has failed.
+        entries = {_key(each): each for each in new if not (each.is_only_read and _key(each)[:-1] in failed)}
+        renewed = {key[:-1] for key in entries}
         newest = {_key(each)[:-1]: each for each in sorted([*self.volumes, *entries.values()], key=_key)}
         for each in self.volumes:
             volume = _key(each)[:-1]

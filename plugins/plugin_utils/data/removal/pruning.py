@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import (
     Contents,
@@ -22,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import retention
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import reclaiming, retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.retention import Reason, Series
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import Pruned, RemovedPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, Inventory
@@ -64,10 +65,11 @@ class SoundPoints:
         for each in points.newest_first(listed):
             present = inventory.snapshots.data.get(each.id, ())
             kind = _kind(each, judgement)
-            if len(present) < each.data_snapshots or each.id in judgement.damaged:
+            is_counted = bool(each.contents) and len(present) >= each.data_snapshots
+            if each.id in judgement.damaged:
                 self.problems.append(f"The repository lacks data of recovery point {each.id}.")
                 continue
-            if each.contents and kind in proven:
+            if is_counted and kind in proven:
                 self.contents[each] = proven[kind]
                 continue
             try:
@@ -75,7 +77,7 @@ class SoundPoints:
             except SwarmError as error:
                 self.problems.append(f"Recovery point {each.id} cannot be read: {error}")
                 continue
-            if each.contents or point.snapshots.issubset(present):
+            if is_counted or point.snapshots.issubset(present):
                 self.contents[each] = proven[kind] = contents_of(point, judgement)
             else:
                 self.problems.append(f"The repository lacks data of recovery point {each.id}.")
@@ -100,10 +102,15 @@ def apply_retention(
     sound = SoundPoints(catalog, inventory, series.own, judgement, {new: contents_of(point, judgement)})
     verdict = retention.judge(sound.contents, point, rules, judgement)
     unlisted = inventory.snapshots.data.keys() - {each.id for each in inventory.points}
+    # A run that takes days has stored its small data long before its point.
+    unlisted -= {each.run for each in reclaiming.waiting_uploads(inventory.notes, point.created)}
     orphans = sorted(each for each in unlisted if retention.is_overdue(each, new))
     abandoned = [each for each in orphans if inventory.snapshots.has_no_point(each)]
     pruned.removed = [each.id for each in verdict.superseded]
     catalog.forget(inventory, [*pruned.removed, *abandoned], wait=False)
+    pruned.lines += reclaiming.reclaim_if_due(
+        catalog, inventory.notes, point, has_removed=bool(pruned.removed or abandoned)
+    )
     if abandoned:
         pruned.lines.append(f"Removed the data of unfinished backups: {', '.join(abandoned)}")
     pruned.lines += _kept_lines(point, verdict, series)
@@ -154,12 +161,19 @@ def remove_points(
         raise Refused(attempted, cause, "Choose one with -e swarm_archive_cluster_id=ID")
     inventory = catalog.inventory(swarms[0] if swarms else "")
     known = {each.id for each in inventory.points}.union(inventory.snapshots.data, inventory.snapshots.seals)
-    removed = [each for each in wanted if each in known]
+    notes = [
+        each
+        for each in (*inventory.notes.unfinished, *inventory.notes.undo)
+        if each.run in wanted and each.cluster_id in swarms
+    ]
+    removed, lines = [each for each in wanted if each in known or any(note.run == each for note in notes)], []
     last_copies = list(_last_copies(catalog, inventory, removed))
     if not check_mode:
         catalog.forget(inventory, wanted, wait=True)
+        catalog.forget_notes(notes, wait=True)
+        lines = reclaiming.reclaim_now(catalog, inventory.notes, wanted, moment_text())
         DamageCheck(catalog.repository).recheck()
-    return RemovedPoints(removed, last_copies, listed, changed=bool(removed))
+    return RemovedPoints(removed, last_copies, listed, changed=bool(removed), lines=lines)
 
 
 def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) -> t.Iterator[str]:

@@ -11,8 +11,9 @@ import json
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, created_of, size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import listing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, PassedOver
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play

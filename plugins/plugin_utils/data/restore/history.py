@@ -152,5 +152,5 @@ def read_chosen(
         return history.best()
     failed: set[str] = set()
     with contextlib.suppress(SwarmError):  # the record stops no restore
-        failed = VerificationStore(catalog.repository).read(chosen.cluster_id).failed_archives
+        failed = VerificationStore(catalog.repository, catalog.last_listing).read(chosen.cluster_id).failed_archives
     return history.best_with_archive(archive_directory, failed)

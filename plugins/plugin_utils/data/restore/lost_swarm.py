@@ -41,7 +41,7 @@ class DataRestored(Plan):
 
 @dataclasses.dataclass
 class DataPlan:
-    """The data that is restored before any task starts."""
+    """The data of each host."""
 
     hosts: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
     lines: list[str] = dataclasses.field(default_factory=list)

@@ -19,13 +19,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     rendered,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult, RestoredData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Copy,
     Point,
     SavedImage,
     excluding,
-    size_text,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import (
     has_restore_command,
@@ -68,6 +68,7 @@ class VolumeStep:
     lineage: str = ""
     chosen: bool = False  #: whether it becomes the current copy of its tasks
     network: bool = False
+    excludes: list[str] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -104,6 +105,7 @@ class HostSteps:
     users: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that mount it, likewise
     required_paths: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that bind each
     partial: list[str] = dataclasses.field(default_factory=list)  #: the names of the data whose copy excludes paths
+    aliased: list[str] = dataclasses.field(default_factory=list)  #: of the data that may be mounted by another path
 
 
 def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: t.Mapping[str, str]) -> str:
@@ -145,6 +147,9 @@ def host_steps(
             details += ", which may be inconsistent"
         if path := bound_path(copy.options):
             details += f", bound to {path}"
+        named_path = bound_path(copy.options) if copy.kind == "volume" else copy.source
+        if named_path not in ("", copy.path) or len({use.template for use in copy.uses}) > 1:
+            steps[target.host].aliased.append(str(target.data))
         if copy.excludes:
             details += excluding(copy.excludes)
             steps[target.host].partial.append(str(target.data))
@@ -200,6 +205,7 @@ def snapshot_step(
             lineage="" if each.remote else each.copy.lineage,
             network=bool(each.remote),
             chosen=each.is_current,
+            excludes=each.copy.excludes,
         )
         for each in targets
     ]
@@ -261,7 +267,7 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
     for host, own in steps.items():
         outcome = play.outcome(name, DataRestoreResult, host)
         if outcome.value:
-            _add_result(described, host, own, outcome.value, is_done=is_done)
+            add_result(described, host, own, outcome.value, is_done=is_done)
         elif own.required_paths and not (own.snapshots or own.images):
             described.lines.append(f"WARNING: {host}: the sources of its bind mounts were not checked: {outcome.cause}")
         else:
@@ -269,11 +275,17 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
     return described
 
 
-def _add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRestoreResult, *, is_done: bool) -> None:
+def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRestoreResult, *, is_done: bool) -> None:
     images = dict.fromkeys(each for each in result.images if each not in result.failed_images)
     reports.lines += [f"{host}: {'loaded' if is_done else 'will load'} image {each}" for each in images]
     reports.problems += [f"{host}: {problem}" for problem in result.failed_images.values()]
-    for data in result.data:
+    for data in (each for each in result.data if each.action != "postponed"):
+        if data.action == "kept" and data.was_postponed:
+            reports.problems.append(
+                f"{host}: {data.kind} {data.source} was used before its copy arrived, so that copy is NOT restored. "
+                "To replace the new content, run quorate.swarm.restore_data."
+            )
+            continue
         if data.action != "failed":
             reports.lines.append(f"{host}: {_data_line(data, steps, is_done)}")
             continue
@@ -297,7 +309,9 @@ def has_work(play: Play, name: str) -> bool:
     """Whether any host has changed something in a registered result of swarm_data_restore, or would try to."""
     results = (outcome.value for outcome in play.outcomes(name, DataRestoreResult).values() if outcome.value)
     return any(
-        result.images or result.failed_images or any(each.action != "kept" for each in result.data)
+        result.images
+        or result.failed_images
+        or any(each.action != "kept" or each.was_postponed for each in result.data)
         for result in results
     )
 
@@ -307,6 +321,9 @@ def _data_line(data: RestoredData, steps: HostSteps, is_done: bool) -> str:
     if data.action == "kept":
         return f"{name} has survived, and {'was kept' if is_done else 'will be kept'} instead of the backup"
     line = f"{'restored' if is_done else 'will restore'} {name} {steps.origins.get(name, '')}"
+    if data.action == "overwritten":
+        line += ", IN PLACE" + (". The excluded paths stay as they are" if name in steps.partial else "")
+        line += f". What was written meanwhile is in {data.set_aside}" if data.set_aside else ""
     if data.action == "replaced":
         line += f"; its previous data is in {data.set_aside}" if is_done else ", and set its current data aside"
         if name in steps.partial:

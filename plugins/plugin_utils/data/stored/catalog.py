@@ -12,6 +12,7 @@ import dataclasses
 import functools
 import itertools
 import json
+import math
 import os
 import shutil
 import typing as t
@@ -24,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_of
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.sheet_file import STORED_SHEET
+from ansible_collections.quorate.swarm.plugins.module_utils.data.note_tags import UNPRUNED_TAG, store_note
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
@@ -38,9 +40,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     Point,
     PointArchive,
     created_of,
+    point_id,
     tag_value,
     tags_of,
+    with_tags,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.notes import Note, Notes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 
 #: Tags of the snapshot of a recovery point.
@@ -61,6 +66,7 @@ class Inventory:
     points: list[ListedPoint]  #: newest first
     snapshots: DataSnapshots
     unreadable: list[str]  #: the snapshot files, of any swarm, that restic has skipped
+    notes: Notes = dataclasses.field(default_factory=Notes)  #: of all swarms
 
     def require_whole(self) -> None:
         """Raises Refused unless nothing was skipped. What looks unused might belong to a point that was."""
@@ -80,6 +86,8 @@ class Catalog:
         self.repository = repository
         self._directory = Path(repository.location) if repository.is_directory else None
         self._manifests: dict[str, Point] = {}  #: by snapshot
+        #: All snapshots of `points` at the last listing, which spares the readers of its records their own.
+        self.last_listing: list[dict[str, t.Any]] | None = None
 
     @functools.cached_property
     def _points(self) -> ResticProgram:
@@ -103,6 +111,8 @@ class Catalog:
                 repository.create_directory()
         if self._directory:
             directory.require_room(self._directory, check_mode=check_mode)
+            if directory.is_ready(self._directory):  # each caller lists it next, which proves the password
+                return False
         # restic unlock opens a repository, and removes only the locks of processes that have died.
         probe = READ_CONFIG if check_mode else ("unlock",)
 
@@ -118,16 +128,21 @@ class Catalog:
 
     def listed(self) -> list[ListedPoint]:
         """All recovery points, newest first."""
-        return listed_points(self._points.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", "--tag", POINT_TAG))
+        self.last_listing = self._points.with_timeout(OPEN_TIMEOUT).snapshots("--no-lock")
+        return listed_points(with_tags(self.last_listing, POINT_TAG))
 
     def inventory(self, cluster_id: str) -> Inventory:
         tag = f"swarm={cluster_id}"
         of_points, of_data = at_once(
-            lambda: self._points.listing("--no-lock", "--tag", f"{POINT_TAG},{tag}"),
-            lambda: self._volumes.listing("--no-lock", "--tag", tag),
+            lambda: self._points.listing("--no-lock"),
+            lambda: self._volumes.listing("--no-lock"),
         )
         unreadable = [*_skipped_files(POINTS, of_points), *_skipped_files(VOLUMES, of_data)]
-        return Inventory(listed_points(of_points.snapshots), DataSnapshots(of_data.snapshots), unreadable)
+        self.last_listing = of_points.snapshots
+        listed = listed_points(with_tags(of_points.snapshots, POINT_TAG, tag))
+        return Inventory(
+            listed, DataSnapshots(with_tags(of_data.snapshots, tag)), unreadable, Notes.of(of_data.snapshots)
+        )
 
     def read(self, listed: ListedPoint) -> Point:
         if listed.snapshot not in self._manifests:
@@ -145,10 +160,15 @@ class Catalog:
             raise BadArchive(f"read the archive of recovery point {listed.id}", cause, "Choose another recovery point")
         return path
 
-    def write(self, point: Point, archive: Path | None, staging: Path, sheet: str = "") -> ListedPoint:
-        """Seal the data of a point, and then write its manifest. `staging` is an empty, temporary directory."""
+    def write(
+        self, point: Point, archive: Path | None, staging: Path, sheet: str = "", unnamed: int = 0
+    ) -> ListedPoint:
+        """Seal the data of a point, and then write its manifest. `staging` is an empty, temporary directory.
+
+        `unnamed` counts the further snapshots with its tags, such as those of live passes. They must not hide a lost one.
+        """
         contents, tags = digest_of(contents_of(point)), tags_of(point.cluster_id, point.id)
-        series, count = series_of(self.repository.keep), len(point.snapshots)
+        series, count = series_of(self.repository.keep), len(point.snapshots) + unnamed
         point_tags = [POINT_TAG, *tags, f"series={series}", f"contents={contents}", f"snapshots={count}"]
         point_tags.append(f"size={point.size}")
         (staging / MANIFEST).write_text(json.dumps(encode(point), indent=1), encoding="utf-8")
@@ -168,7 +188,7 @@ class Catalog:
         return ListedPoint(point.id, point.cluster_id, point.is_complete, "", series, contents, count, point.size)
 
     def forget(self, inventory: Inventory, ids: t.Collection[str], *, wait: bool) -> None:
-        """Remove the points with these IDs, and their data. Without `wait`, a lock raises RepositoryInUse.
+        """Remove the points with these IDs, and the snapshots of their data. Without `wait`, a lock raises RepositoryInUse.
 
         The seals go first and the data last: after an interruption a point is whole, or its data is known to be unused.
         """
@@ -180,10 +200,28 @@ class Catalog:
             self._volumes.forget(seals, prune=False, wait=wait)
             _forget(self._points, manifests, wait=wait)
             _forget(self._volumes, data, wait=wait)
-            if ids:  # also without data: the packs of an upload that has failed belong to no snapshot
-                self._prune(self._volumes, wait=wait)
-            if manifests:
-                self._prune(self._points, wait=wait)
+
+    def forget_notes(self, notes: t.Iterable[Note], *, wait: bool) -> None:
+        with self._room():
+            self._volumes.forget([each.snapshot for each in notes], prune=False, wait=wait)
+
+    def note_unpruned(self, now: str) -> None:
+        with self._room():
+            store_note(self._volumes, [UNPRUNED_TAG, f"point={point_id(now)}"])
+
+    def prune(self, *, wait: bool) -> None:
+        """Delete what belongs to no snapshot, including the packs of unfinished uploads."""
+        with self._room():
+            self._prune(self._volumes, wait=wait)
+            self._prune(self._points, wait=wait)
+
+    def index_uploads(self) -> None:
+        """Let the next backup reuse all that an unfinished one has sent. restic writes an index only every ten minutes."""
+        self._volumes.run_once(["rebuild-index", "--quiet"])
+
+    def free_bytes(self) -> float:
+        """Those of a backend are unknown, and count as unlimited."""
+        return shutil.disk_usage(self._directory).free if self._directory else math.inf
 
     def _prune(self, restic: ResticProgram, *, wait: bool) -> None:
         if self._directory:
@@ -252,7 +290,7 @@ def _forget(restic: ResticProgram, snapshots: t.Sequence[str], *, wait: bool) ->
     if not snapshots:
         return
     restic.forget(snapshots, prune=False, wait=wait)
-    left = {each["id"] for each in restic.snapshots("--no-lock")}.intersection(snapshots)
+    left = restic.snapshot_ids().intersection(snapshots)
     if left:
         remedy = "Remove the keep rules if the storage is append-only"
         raise CopyFailed("remove old recovery points", f"{len(left)} snapshots are still listed", remedy)

@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import serial_of, tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import serial_of, tag_value, with_tags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import at_once
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import VERSION, Damage, DamagedSnapshot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
@@ -38,13 +38,15 @@ _SEARCH_TIMEOUT = 600
 class DamageCheck:
     """Of one repository, for all its swarms."""
 
-    def __init__(self, repository: Repository) -> None:
-        self._repository = repository
+    def __init__(self, repository: Repository, listing: list[dict[str, t.Any]] | None = None) -> None:
+        """`listing` has the snapshots of `points`, if the caller has just listed them."""
+        self._repository, self._listing = repository, listing
         self._points, self._volumes = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT), repository.restic(VOLUMES)
 
     @functools.cached_property
     def _records(self) -> list[dict[str, t.Any]]:
-        return sorted(self._points.snapshots("--no-lock", "--tag", _TAGS), key=serial_of)
+        listing = self._points.snapshots("--no-lock") if self._listing is None else self._listing
+        return sorted(with_tags(listing, *_TAGS.split(",")), key=serial_of)
 
     def recorded(self) -> Damage:
         """What the last check has found. A record that cannot be read counts as none."""

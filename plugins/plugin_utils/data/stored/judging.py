@@ -24,7 +24,9 @@ def read_judgement(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Judgeme
     """`listed` has all points of one swarm, newest first. What cannot be read is left out, and so stops no restore."""
     if not listed:
         return Judgement()
-    review, damage = at_once(lambda: read_review(catalog, listed), DamageCheck(catalog.repository).recorded)
+    review, damage = at_once(
+        lambda: read_review(catalog, listed), DamageCheck(catalog.repository, catalog.last_listing).recorded
+    )
     return Judgement(review, damage.by_point(listed[0].cluster_id))
 
 
@@ -40,7 +42,7 @@ def read_review(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Review:
 
 def _verified(catalog: Catalog, cluster_id: str) -> list[Verified]:
     try:
-        return VerificationStore(catalog.repository).read(cluster_id).volumes
+        return VerificationStore(catalog.repository, catalog.last_listing).read(cluster_id).volumes
     except SwarmError:
         return []
 

@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.repository impo
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import serial_of, tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import serial_of, tag_value, with_tags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
 
 TAG = "quorate-swarm-verification"
@@ -25,11 +25,15 @@ _FILE = "verification.json"
 class VerificationStore:
     """Every method raises SwarmError."""
 
-    def __init__(self, repository: Repository) -> None:
+    def __init__(self, repository: Repository, listing: list[dict[str, t.Any]] | None = None) -> None:
+        """`listing` has the snapshots of `points`, if the caller has just listed them."""
+        self._listing = listing
         self._restic = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT)
 
     @functools.cached_property
     def _snapshots(self) -> list[dict[str, t.Any]]:
+        if self._listing is not None:
+            return with_tags(self._listing, TAG)
         return self._restic.snapshots("--no-lock", "--tag", TAG)
 
     def _snapshots_of(self, cluster_id: str) -> list[dict[str, t.Any]]:

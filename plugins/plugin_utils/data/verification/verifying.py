@@ -31,10 +31,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.ver
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 #: Where several trials or hosts have a result for one copy, the first of these counts.
-_WORST_FIRST = ("failed", "untested", "restored", "checked")
+_WORST_FIRST = ("failed", "untested", "read", "restored", "checked")
 _VERDICTS = {
     "checked": "verified by its check command",
     "restored": "restored, not checked",
+    "read": "read and intact, but not restored",
     "failed": "NOT GOOD",
     "untested": "NOT VERIFIED",
 }
@@ -58,7 +59,11 @@ class CopyVerdict:
 
     def __str__(self) -> str:
         name = f"{self.kind} {self.source} of {self.hostname}{' (LIVE copy)' if self.method == 'live' else ''}"
-        verdict = "would be restored" if self.result == "untested" and not self.problem else _VERDICTS[self.result]
+        verdict = (
+            ("would be read" if self.limitation else "would be restored")
+            if self.result == "untested" and not self.problem
+            else _VERDICTS[self.result]
+        )
         line = f"{name} in recovery point {self.recovery_point}, on {self.host}: {verdict}"
         if self.limitation:
             return f"{line}, with limits: {self.limitation}"
@@ -177,6 +182,11 @@ def _verdict(host: str, point: Point, copy: Copy, trial: Trial, result: TrialRes
 
 
 def headline(verdicts: t.Sequence[CopyVerdict]) -> str:
+    read = sum(each.result == "read" for each in verdicts)
+    return _tested(verdicts) + (f"; {read} only read, for lack of space" if read else "")
+
+
+def _tested(verdicts: t.Sequence[CopyVerdict]) -> str:
     checked, restored = (sum(each.result == result for each in verdicts) for result in ("checked", "restored"))
     if restored and not checked:
         return f"{restored} of {len(verdicts)} copies of data restored, without a check command"
@@ -194,9 +204,16 @@ def records_of(
     # The worst result of a copy comes last, and replaces the others.
     for each in sorted(verdicts, key=lambda each: _WORST_FIRST.index(each.result), reverse=True):
         if each.result != "untested":
-            result: t.Any = each.result
+            result: t.Any = "restored" if each.result == "read" else each.result
             entry = Verified(
-                each.node_id, each.hostname, each.kind, each.source, moment_text(now), each.recovery_point, result
+                each.node_id,
+                each.hostname,
+                each.kind,
+                each.source,
+                moment_text(now),
+                each.recovery_point,
+                result,
+                is_only_read=each.result == "read" or None,
             )
             entries[each.cluster_id].append(entry)
     return [VerificationRecord(cluster_id, []).updated(own) for cluster_id, own in entries.items()]

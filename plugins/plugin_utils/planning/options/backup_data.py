@@ -12,4 +12,6 @@ import dataclasses
 class BackupDataOptions:
     pause_limit: int = 60
     time_limit: int = 0
+    full_copy: bool = False
+    reread_days: int = 30
     give_up: list[str] = dataclasses.field(default_factory=list)

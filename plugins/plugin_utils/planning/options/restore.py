@@ -22,6 +22,7 @@ class RestoreOptions:
     allow_missing_manifest: bool = False
     allow_engine_downgrade: bool = False
     move_address: bool = False
+    first: list[str] = dataclasses.field(default_factory=list)
     join: bool = True
     worker_timeout: int = 90
     reissue_certificate: t.Literal["auto", "never"] = "auto"

@@ -12,6 +12,8 @@ import typing as t
 @dataclasses.dataclass(frozen=True)
 class RestoreDataOptions:
     restore_data: list[str] = dataclasses.field(default_factory=list)
+    in_place: bool = False
+    undo: str = ""
     cancel: bool = False
     network: bool = False
     nodes: dict[str, t.Any] = dataclasses.field(default_factory=dict)

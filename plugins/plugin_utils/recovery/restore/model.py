@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_data import LateData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import (
     DataPlan,
 )
@@ -54,6 +55,7 @@ class RestoreRequest(Plan):
     lost_swarms: list[str]  #: the cluster IDs that latest may refer to
     network: NetworkSettings  #: what the inventory gives the host
     recovery_point: str = ""  #: its ID
+    first: list[str] = dataclasses.field(default_factory=list)  #: the services whose data goes first
     storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: what the hosts have now
 
 
@@ -81,6 +83,7 @@ class RestorePlan(Plan):
     through: str  #: the manager that the other nodes join; empty if check mode leaves it unrestored
     restore: bool = False  #: whether the archive is applied now
     restore_data: bool = False  #: whether data is restored before that
+    late: LateData = dataclasses.field(default_factory=LateData)  #: the part of it for which the swarm does not wait
     tidy: bool  #: whether to clean up after an earlier run
     check_point: bool = False  #: whether to compare the running swarm with restore_at
     rotate: dict[str, str | None]  #: the fingerprint of the unlock key to replace, by cluster ID

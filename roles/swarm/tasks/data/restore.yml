@@ -2,11 +2,13 @@
 # Restores the data of swarm_data_plan on all hosts at once. Data that exists stays. A host that fails ends the run.
 # A single copy or image that fails does not: __swarm_data_outcome has it, for the report.
 #   swarm_operation  the operation's name
+#   swarm_data_postponed  optional: the snapshots of each host that are left to late_data.yml
 - name: Restore the images and the volumes
   quorate.swarm.swarm_data_restore:
     snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
     images: "{{ swarm_data_plan.hosts[inventory_hostname].images }}"
     required_paths: "{{ swarm_data_plan.hosts[inventory_hostname].required_paths | list }}"
+    postponed: "{{ swarm_data_postponed[inventory_hostname] | default([]) }}"
     keep_going: true
   register: __swarm_data_restored
   ignore_unreachable: true

@@ -104,6 +104,7 @@ def test_a_long_module_is_not_sent_to_a_frozen_host_but_has_no_time_limit(module
         pass
 
     plugin = LongRunner(module, {"repository": "/srv/restic"}, lambda options: {"alarm": signal.alarm(0)})
+    plugin._connection.transport = "local"
     plugin._low_level_execute_command = lambda command, **more: {"rc": 0}
     assert plugin.run(task_vars={"inventory_hostname": "m2"}) == {"alarm": 0}
     plugin._low_level_execute_command = lambda command, **more: frozen(command)
@@ -191,7 +192,13 @@ def test_each_module_that_runs_on_a_host_has_this_plugin() -> None:
     assert (
         set(routing) | without_settings == {path.stem for path in COLLECTION.glob("plugins/modules/swarm_*.py")} - own
     )
-    for name in ("swarm_data_extract", "swarm_data_files_info", "swarm_data_restore", "swarm_data_verify"):
+    for name in (
+        "swarm_data_arrival",
+        "swarm_data_extract",
+        "swarm_data_files_info",
+        "swarm_data_restore",
+        "swarm_data_verify",
+    ):
         assert routing.pop(name) == {"action_plugin": "quorate.swarm.swarm_data_backup"}
     assert {entry["action_plugin"] for entry in routing.values()} == {"quorate.swarm.swarm_info"}
 

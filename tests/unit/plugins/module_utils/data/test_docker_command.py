@@ -19,7 +19,6 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data import programs
 from ansible_collections.quorate.swarm.plugins.module_utils.data.docker_command import DockerCommand, OneOff
 from ansible_collections.quorate.swarm.plugins.module_utils.data.image_archive import ImageArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.data.scripts import Script
@@ -198,7 +197,7 @@ def ended(pids):
 def expiring(script, monkeypatch):
     """Run a dump whose time limit is reached at the end of the block."""
     timer = mock.Mock()
-    monkeypatch.setattr(programs.threading, "Timer", timer)
+    monkeypatch.setattr("threading.Timer", timer)
     running = DockerCommand(PARAMS).dump("task", script, targets=[], attempted="dump")
     with pytest.raises(CopyFailed, match="did not finish within 120 s"), running as chunks:
         yield

@@ -81,7 +81,8 @@ def test_a_link_that_restic_would_corrupt_fails_its_copy_by_name(restic, tree):
 
 def test_a_newer_restic_stores_that_link(restic, tree):
     os.symlink(b"caf\xe9", os.fsencode(tree / "inner/latin"))
-    assert restic("0.16.0").store_tree(tree).id
+    without_new_option = f'for word; do shift; [ "$word" = --no-scan ] || set -- "$@" "$word"; done; exec {RESTIC} "$@"'
+    assert restic("0.16.0", backup=without_new_option).store_tree(tree).id
 
 
 def test_a_corrupted_link_is_named_after_its_restore(restic, tree, monkeypatch):

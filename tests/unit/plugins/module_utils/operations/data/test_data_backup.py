@@ -10,10 +10,10 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data import network
+from ansible_collections.quorate.swarm.plugins.module_utils.data import network, partial_trees
 from ansible_collections.quorate.swarm.plugins.module_utils.data.docker_command import DockerCommand
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import read_lineages
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import backup, pause
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import backup, pause, upload
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup
 from ansible_collections.quorate.swarm.tests.unit import data_node
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Node, Repository
@@ -43,7 +43,7 @@ def _back_up(run_module, node, repository):
 @pytest.fixture(name="clock")
 def _clock(monkeypatch):
     clock = mock.Mock(**{"monotonic.return_value": 0})
-    monkeypatch.setattr(backup, "time", clock)
+    monkeypatch.setattr(upload, "time", clock)
     return clock
 
 
@@ -85,6 +85,14 @@ def test_every_kind_of_data_is_stored(back_up, node, repository):
     assert node.events[1:] == ["pause writer", "unpause writer", "release"]
     assert set(node.volumes) == {"files", "logs", "db"}
     assert {each.source: each.id for each in read_lineages(node.root)} == {name: f"of-{name}" for name in node.volumes}
+
+
+def test_small_data_and_dumps_go_before_large_data(back_up, node, monkeypatch):
+    monkeypatch.setattr(backup, "SMALL_BYTES", 50_000)
+    for name, size in (("largest", 200_000), ("large", 100_000), ("small", 1)):
+        node.volume(name, file="x" * size)
+    result = back_up(group("largest"), group("large"), dump_group(node, "db", "echo rows"), group("small"))
+    assert list(stored(result)) == ["small", "db", "large", "largest"]
 
 
 def test_a_dump_of_which_restic_stores_less_fails(back_up, node, repository):
@@ -205,11 +213,11 @@ class TestPause:
         ]
 
     def test_a_writer_that_is_resumed_during_every_copy_fails_it(self, back_up, node, monkeypatch):
-        def copy_tree(*paths, copy=pause.partial_trees.copy, **options):
+        def copy_tree(*paths, copy=partial_trees.copy, **options):
             copy(*paths, **options)
             node.containers["writer"]["State"].update(Status="running", Paused=False)
 
-        monkeypatch.setattr(pause.partial_trees, "copy", copy_tree)
+        monkeypatch.setattr(partial_trees, "copy", copy_tree)
         result = back_up(group("files"))
         assert "during each of 3 attempts" in result["msg"] and not result["stored"]
 

@@ -13,6 +13,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError, Unsettled
+from ansible_collections.quorate.swarm.plugins.module_utils.host import disk
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.download import Downloader
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_verify
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Node, Repository
@@ -47,7 +48,7 @@ def _node(tmp_path, monkeypatch):
 
 @pytest.fixture(name="verify")
 def _verify(run_module, node, repository):
-    def verify(snapshots, trials, **options):
+    def verify(snapshots, trials, detail="problem", **options):
         before = node.docker.state
         options.update(snapshots=snapshots, trials=trials, **node.options, **repository.options)
         result = run_module(swarm_data_verify.main, **options)
@@ -56,7 +57,7 @@ def _verify(run_module, node, repository):
             sorted(before["images"]),
             before["tags"],
         ]
-        return result.get("msg") or [(each["result"], each["problem"]) for each in result["trials"]]
+        return result.get("msg") or [(each["result"], each[detail]) for each in result["trials"]]
 
     return verify
 
@@ -141,8 +142,34 @@ def test_other_images_are_pulled_or_leave_the_trial_untested(verify, node, repos
 
 def test_check_mode_looks_for_room_and_snapshots(verify, node, repository):
     huge = {**tree(repository), "data": [{"source": "files", "allocated": 1 << 60}]}
-    results = verify([tree(repository), huge], [{"snapshots": [0]}, {"snapshots": [1]}], check=True)
+    results = verify([tree(repository), huge], [{"snapshots": [0]}, {"snapshots": [1]}], "limitation", check=True)
     assert results[0] == ("untested", "") and "MiB are needed" in results[1][1] and not node.docker.calls
+
+
+def test_a_copy_that_does_not_fit_is_read_and_the_rest_is_named(verify, repository, monkeypatch):
+    monkeypatch.setattr(disk, "room", lambda place: -1)
+    checked = {"snapshots": [0], "check": "false", "image": "app:1", "mounts": [{"source": "files", "target": "/data"}]}
+    files, rows = verify([tree(repository), dump(repository, "false")], [checked, {"snapshots": [1]}], "limitation")
+    assert files[0] == rows[0] == "read"
+    assert "NOT test writing the files or the check command" in files[1] and "NOT test the restore command" in rows[1]
+
+
+def test_reading_without_room_finds_a_damaged_pack(node, run_module, tmp_path, monkeypatch):
+    monkeypatch.setattr(disk, "room", lambda place: -1)
+    own = Repository(tmp_path)
+    (tmp_path / "data").mkdir()
+    (tmp_path / "data/file").write_bytes(os.urandom(100_000))
+    own.restic("backup", "data", cwd=tmp_path)
+    pack = max(tmp_path.glob("repository/data/*/*"), key=lambda each: each.stat().st_size)
+    pack.chmod(0o600)
+    pack.write_bytes(bytes(100) + pack.read_bytes()[100:])
+    snapshots = [
+        {"snapshot": each.name, "data": [{"source": "files"}]} for each in tmp_path.glob("repository/snapshots/*")
+    ]
+    result = run_module(
+        swarm_data_verify.main, snapshots=snapshots, trials=[{"snapshots": [0]}], **node.options, **own.options
+    )
+    assert result["trials"][0]["result"] == "failed"
 
 
 def test_a_trial_must_name_given_data(verify, repository):

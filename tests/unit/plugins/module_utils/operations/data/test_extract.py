@@ -170,7 +170,9 @@ def test_a_failed_restore_command_leaves_nothing(extract, out):
 
 
 def test_a_download_that_lacks_bytes_is_not_published(extract, out, monkeypatch):
-    monkeypatch.setattr(DataRepository, "restore_tree", lambda self, snapshot, to, paths: write(to / "data/a1", "is"))
+    monkeypatch.setattr(
+        DataRepository, "restore_tree", lambda self, snapshot, to, paths, verify: write(to / "data/a1", "is")
+    )
     assert "restored 2 bytes, but lists 5" in extract(paths=["a1"])["msg"] and not os.listdir(out)
 
 

@@ -112,6 +112,7 @@ def test_nodes_get_the_derived_password_only():
         "password": "4bd4fae70f4d998e1a028bb3ab0e08cf7e99b14b3e7051a20288f12efd2917cf",
         "environment": ["AWS_ACCESS_KEY_ID=7", "RESTIC_REPOSITORY=s3:host/bucket/volumes"],
         "transfer_timeout": 21600,
+        "stall_timeout": 1200,
         "limit_upload": 0,
         "limit_download": 0,
     }
@@ -162,3 +163,9 @@ def test_nodes_with_their_own_access_get_nothing_of_the_controllers(keys, given)
 def test_access_for_nodes_that_would_not_keep_the_controllers_apart_is_refused(keys, cause):
     with pytest.raises(Refused, match=cause):
         Repository.parse({**OF_CONTROLLER, **keys})
+
+
+def test_a_timeout_that_is_given_still_limits_the_whole_transfer():
+    given = {"repository": "s3:host/bucket", "password": "x", "timeout": 60}
+    assert Repository.parse(given).stall_timeout == 0
+    assert Repository.parse({**given, "stall_timeout": "30"}).stall_timeout == 30

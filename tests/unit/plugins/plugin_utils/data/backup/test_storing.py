@@ -61,7 +61,9 @@ def test_retention_waits_until_a_skipped_point_can_be_read_again(tmp_path, monke
     shutil.rmtree(tmp_path / "cache")
     third = store(repository, 5, tmp_path)
     assert (third.removed, third.retention_problem) == ([second.point.id, first.id], "")
-    assert [len(list((tmp_path / "data" / part / "snapshots").iterdir())) for part in ("points", "volumes")] == [1, 2]
+    assert [
+        len(repository.restic(part).snapshots("--no-lock", "--tag=swarm=blue")) for part in ("points", "volumes")
+    ] == [1, 2]
 
 
 @pytest.mark.parametrize("newest_lacks", ["data", "completeness"])

@@ -92,3 +92,9 @@ def test_a_failure_stays_until_its_copy_passes_or_is_removed():
         record = record.updated([Verified("id-m1", "m1", "volume", "db", "", point, result)])
     assert [each.point for each in record.volumes if each.result == "failed"] == ["1", "3"]
     assert [each.point for each in record.within({"3", "5"}).volumes] == ["3", "4"]
+
+
+def test_reading_a_copy_does_not_clear_the_failure_of_its_check():
+    copy = "id", "w1", "volume", "db", "2026-01-02T00:00:00Z", "20260101T000000Z"
+    record = VerificationRecord("blue", [Verified(*copy, "failed")])
+    assert record.updated([Verified(*copy, "restored", is_only_read=True)]) == record

@@ -37,7 +37,7 @@ def test_rules_add_up(swarm):
     rules = {"keep_last": 2, "keep_daily": 2}
     ids = [swarm.back_up(hours=hours, keep=rules).point.id for hours in (24, 12, 12, 12, 12, 2, 2)]
     assert swarm.ids() == [ids[3], ids[5], ids[6]]
-    assert len(swarm.volumes.stored) == 3 * 3  # two volumes and a seal
+    assert len(swarm.volumes.snapshots("--tag", "swarm=blue")) == 3 * 3  # two volumes and a seal
 
 
 def test_a_narrow_point_displaces_only_narrow_ones(swarm):
@@ -90,7 +90,7 @@ def test_the_newest_copy_of_a_vanished_volume_stays_until_it_is_removed(swarm):
     assert pruning.remove_points(swarm.catalog(), [with_db[1]], [], check_mode=False).removed == [with_db[1]]
     assert not pruning.remove_points(swarm.catalog(), [with_db[1]], [], check_mode=False).changed
     assert [each.source for each in swarm.back_up(keep=LAST_2).point.ledger.data] == ["wiki"]
-    assert len(swarm.volumes.stored) == 2 * 2
+    assert len(swarm.volumes.snapshots("--tag", "swarm=blue")) == 2 * 2
     with pytest.raises(Refused, match="LATEST is no ID"):
         pruning.remove_points(swarm.catalog(), ["latest"], [], check_mode=False)
 
@@ -112,7 +112,7 @@ def test_the_points_of_1_0_0_age_out_under_their_rules(swarm):
     back_up(swarm, 3, keep=LAST_2)
     swarm.downgrade()
     newer = back_up(swarm, 2, keep=LAST_2)
-    assert swarm.ids() == newer and len(swarm.volumes.stored) == 2 * 3
+    assert swarm.ids() == newer and len(swarm.volumes.snapshots("--tag", "swarm=blue")) == 2 * 3
 
 
 @pytest.mark.parametrize("part", ["points", "volumes"])

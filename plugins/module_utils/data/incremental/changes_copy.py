@@ -1,0 +1,225 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copy during a pause only what a live pass has missed, and make one snapshot of both (docs/incremental_backups.md)."""
+
+from __future__ import annotations
+
+import itertools
+import os
+import stat
+import time
+import typing as t
+from pathlib import Path
+
+from ...errors import CopyFailed
+from ...host.disk import require_room
+from .. import partial_trees, trees
+from ..entries import Cursor, Spool, StoredEntry, is_utf8, stamp, walk
+from ..local_copy import Cost
+from ..locations import Location
+from ..repository import Snapshot
+from .live_tree import LiveTree
+from .metadata import Metadata
+
+
+class Unproven(CopyFailed):
+    """A snapshot may differ from the tree, so no recovery point may name it."""
+
+
+class ChangesCopy:
+    """A LocalCopy of a directory. Call prepare() before the pause, make() during it, and store() after it."""
+
+    def __init__(self, location: Location, tree: LiveTree, workspace: Path) -> None:
+        self.location, self._tree = location, tree
+        self.path = workspace / "changes" / tree.root.name  # restic finds a file in its parent by the path
+        self.path.parent.mkdir(exist_ok=True)
+        self._source, self._target = os.fsencode(tree.root) + b"/", os.fsencode(self.path) + b"/"
+        self._is_clone = trees.can_clone(tree.root, workspace)
+        self._cost = Cost(tree.root)
+        self._stored = Spool(workspace)  #: a StoredEntry for each file of the live snapshot
+        self._known = Spool(workspace)  #: the Metadata of each entry that needs no copy while it keeps its stamp
+        self._is_kept = bytearray()  #: for each of these, whether it had that stamp during the pause
+        self._directories: list[Metadata] = []  #: those that have changed
+        self._copies: list[bytes] = []  #: all other changed entries
+        self._copied_links: dict[tuple[int, int], bytes] = {}  #: a copied name of each file that has several
+
+    def close(self) -> None:
+        self._stored.close()
+        self._known.close()
+
+    def cost(self) -> Cost:
+        return self._cost
+
+    def prepare(self) -> None:
+        """Find the entries that the last live pass has stored correctly."""
+        twins, began = self._read_stored(), time.monotonic()
+        stored = Cursor(self._stored)
+        for path, status in walk(self._tree.root, self._tree.excludes, is_live=True):
+            if stat.S_ISREG(status.st_mode):
+                row = stored.find(path)
+                needs_no_copy = row is not None and self._is_proven(StoredEntry(*row), status, twins)
+            else:
+                needs_no_copy = stat.S_ISDIR(status.st_mode) or stat.S_ISLNK(status.st_mode)
+            if needs_no_copy and self._tree.is_settled(status) and self._record(path, status):
+                self._cost.stand_ins += 1
+            else:
+                self._cost.add(path, status)
+        self._cost.search = (
+            time.monotonic() - began
+        ) / 4  # a pause makes one of these three system calls, and no record
+
+    def _read_stored(self) -> set[int]:
+        """Returns the keys that several files share, if this restic reports no inodes."""
+        seen: set[int] = set()
+        twins = set()
+
+        def take(entry: StoredEntry) -> None:
+            if is_utf8(entry.path):
+                self._stored.append(tuple(entry))
+            if not entry.inode:
+                key = _twin_key(entry)
+                if key in seen:
+                    twins.add(key)
+                seen.add(key)
+
+        self._tree.read_stored(take)
+        return twins
+
+    def _is_proven(self, stored: StoredEntry, status: os.stat_result, twins: t.Container[int]) -> bool:
+        """While a directory had another name, restic may have read a different file at this path."""
+        is_same_file = stored.inode == status.st_ino if stored.inode else _twin_key(stored) not in twins
+        is_same_version = (stored.size, stored.mtime, stored.ctime) == (
+            status.st_size,
+            status.st_mtime_ns,
+            status.st_ctime_ns,
+        )
+        return is_same_file and is_same_version and not self._tree.is_in_doubt(stored.ctime)
+
+    def _record(self, path: bytes, status: os.stat_result) -> bool:
+        try:
+            metadata = Metadata.read(self._source, path, status)
+            if stamp(os.lstat(self._source + path)) != metadata.stamp:
+                return False
+        except OSError:  # it has vanished. Any other error recurs during the pause
+            return False
+        self._known.append(tuple(metadata))
+        return True
+
+    def make(self, *, attempted: str, timeout: float) -> None:
+        deadline = time.monotonic() + timeout
+
+        def seconds_left() -> float:
+            left = deadline - time.monotonic()
+            if left <= 0:
+                raise CopyFailed(
+                    attempted, f"it did not finish within {timeout:.0f} s", trees.DISK_REMEDY, expired=True
+                )
+            return left
+
+        try:
+            further_names, allocated = self._find_changes(seconds_left)
+            if not self._is_clone:
+                require_room(self.path.parent, allocated, attempted=attempted)
+            for directory in sorted({b"", *map(os.path.dirname, self._copies)}):
+                os.makedirs(self._target + directory, exist_ok=True)
+            for batch in partial_trees.batches(os.fsdecode(path) for path in self._copies if path not in further_names):
+                trees.copy_entries(self._tree.root, batch, self.path, attempted=attempted, timeout=seconds_left())
+            for path, first in further_names.items():
+                os.link(self._target + first, self._target + path, follow_symlinks=False)
+        except OSError as error:
+            raise CopyFailed(attempted, str(error), trees.DISK_REMEDY) from error
+
+    def _find_changes(self, require_time: t.Callable[[], object]) -> tuple[dict[bytes, bytes], int]:
+        """Returns the first name for each further one of a changed file, and the bytes to copy."""
+        self._is_kept, self._directories, self._copies, self._copied_links = bytearray(self._cost.stand_ins), [], [], {}
+        known, further_names, allocated = Cursor(self._known), {}, 0
+        for path, status in walk(self._tree.root, self._tree.excludes):
+            require_time()
+            row = known.find(path)
+            if row and row[1] == stamp(status):
+                self._is_kept[known.position] = True
+            elif stat.S_ISDIR(status.st_mode):
+                self._directories.append(Metadata.read(self._source, path, status))
+            elif not stat.S_ISSOCK(status.st_mode):
+                self._copies.append(path)
+                first = self._copied_links.setdefault(stamp(status)[:2], path) if status.st_nlink > 1 else path
+                if first == path:
+                    allocated += status.st_blocks * 512
+                else:
+                    further_names[path] = first
+        return further_names, allocated
+
+    def store(self) -> Snapshot:
+        """Return a snapshot of the tree as it was during the pause. Raises Unproven, CopyFailed or OSError."""
+        live = self._tree.snapshot
+        if not self._tree.has_same_clock:
+            raise self._unproven("the clock of this host was set")
+        if self._tree.is_whole and not self._copies and not self._directories:
+            return live
+        stand_ins = self._add_stand_ins()
+        self._distinguish_copies()
+        snapshot = self._tree.repository(self._cost.allocated).store_stand_ins(self.path, live.id)
+        self._tree.added += snapshot.added
+        if snapshot.gap:
+            raise self._unproven(snapshot.gap.cause)
+        self._require_same_content(live, snapshot)
+        if snapshot.reused != stand_ins:
+            raise self._unproven(f"restic took {snapshot.reused} files for unchanged, instead of {stand_ins}")
+        return snapshot
+
+    def _kept(self) -> t.Iterator[Metadata]:
+        return map(Metadata._make, itertools.compress(self._known, self._is_kept))
+
+    def _all_directories(self) -> t.Iterator[Metadata]:
+        return itertools.chain(self._directories, (each for each in self._kept() if stat.S_ISDIR(each.mode)))
+
+    def _add_stand_ins(self) -> int:
+        """Complete the copy with the unchanged entries. Returns the number of its files that have no content."""
+        for directory in self._all_directories():
+            os.makedirs(self._target + directory.path, exist_ok=True)
+            partial_trees.remove_acls(self._target + directory.path)
+        count, first_names = 0, dict(self._copied_links)
+        for entry in (each for each in self._kept() if not stat.S_ISDIR(each.mode)):
+            first = first_names.setdefault(entry.inode, entry.path) if entry.links > 1 else entry.path
+            if first == entry.path:
+                entry.create(self._target)
+            else:
+                os.link(self._target + first, self._target + entry.path, follow_symlinks=False)
+            if entry.inode in self._copied_links:
+                self._copies.append(entry.path)
+            elif not entry.target:
+                count += 1
+        for directory in self._all_directories():
+            directory.apply(self._target + directory.path)
+        return count
+
+    def _distinguish_copies(self) -> None:
+        """restic would skip a copy whose size and mtime the live snapshot has. Such a copy becomes a nanosecond newer."""
+        stored, shifted = Cursor(self._stored), set()
+        for path in sorted(self._copies, key=lambda each: each.split(b"/")):
+            row, status = stored.find(path), os.lstat(self._target + path)
+            entry = StoredEntry(*row) if row else None
+            looks_stored = (
+                (entry.size, entry.mtime) == (status.st_size, status.st_mtime_ns) if entry else not is_utf8(path)
+            )
+            if looks_stored and stat.S_ISREG(status.st_mode) and status.st_ino not in shifted:
+                shifted.add(status.st_ino)
+                os.utime(self._target + path, ns=(status.st_atime_ns, status.st_mtime_ns + 1))
+
+    def _require_same_content(self, live: Snapshot, snapshot: Snapshot) -> None:
+        """A stand-in that restic has read is stored as zeros."""
+        changed = {
+            each[1:].partition("/")[2].encode() for each in self._tree.repository().changed_paths(live.id, snapshot.id)
+        }
+        for entry in self._kept():
+            if entry.path in changed and stat.S_ISREG(entry.mode):
+                raise self._unproven(f"restic stored other content for the unchanged file {entry.path.decode()}")
+
+    def _unproven(self, cause: str) -> Unproven:
+        self._tree.start_afresh()
+        return Unproven(f"prove the incremental copy of {self.location}", cause, "The next backup reads all its files")
+
+
+def _twin_key(entry: StoredEntry) -> int:
+    return hash((entry.path.rpartition(b"/")[2], entry.size, entry.mtime, entry.ctime))

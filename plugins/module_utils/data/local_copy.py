@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A copy that is made on the node during a pause, and what it would cost."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import heapq
+import os
+import stat
+import time
+import typing as t
+from pathlib import Path
+
+from ..parsing.excludes import Excludes
+from . import partial_trees
+from .entries import Entry, walk
+from .locations import Location
+
+#: Seconds that a fast disk takes to create a file.
+_PER_ENTRY = 0.00003
+#: Bytes per second that a fast disk takes. A sample from the page cache would promise more.
+_FASTEST = 2e9
+#: The files, the bytes of each, and the seconds that a sample of the speed may take.
+_SAMPLE_FILES, _SAMPLE_BYTES, _SAMPLE_SECONDS = 8, 4 << 20, 1
+
+
+class Cost:
+    """What some entries of a tree amount to.
+
+    Attributes:
+        allocated: Their bytes on disk.
+        entries: Their number.
+        search: The seconds that it takes to find them during a pause.
+        stand_ins: The further entries that will be created without content.
+    """
+
+    def __init__(self, root: Path, entries: t.Iterable[Entry] = ()) -> None:
+        self._root = root
+        self._largest: list[tuple[int, bytes]] = []
+        self._linked: set[int] = set()
+        self.allocated = self.entries = self.stand_ins = 0
+        self.search = 0.0
+        for path, status in entries:
+            self.add(path, status)
+
+    def add(self, path: bytes, status: os.stat_result) -> None:
+        self.entries += 1
+        is_file = stat.S_ISREG(status.st_mode)
+        if is_file and status.st_nlink > 1:
+            if status.st_ino in self._linked:
+                return
+            self._linked.add(status.st_ino)
+        self.allocated += status.st_blocks * 512
+        if is_file:
+            heapq.heappush(self._largest, (status.st_blocks, path))
+            if len(self._largest) > _SAMPLE_FILES:
+                heapq.heappop(self._largest)
+
+    @property
+    def largest(self) -> str:
+        """The relative path of the largest file; empty if there is none."""
+        return max(self._largest)[1].decode(errors="replace") if self._largest else ""
+
+    def seconds(self, *, is_clone: bool) -> float:
+        """An optimistic estimate of the pause. It reads a sample of the files."""
+        content = 0 if is_clone or self.allocated <= _SAMPLE_BYTES else self.allocated / self._reading_speed()
+        return self.search + self.entries * _PER_ENTRY + content
+
+    def _reading_speed(self) -> float:
+        began, size = time.monotonic(), 0
+        for dummy, path in sorted(self._largest, reverse=True):
+            with contextlib.suppress(OSError):  # the application has removed or replaced it
+                handle = os.open(self._root / os.fsdecode(path), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+                try:
+                    size += len(os.pread(handle, _SAMPLE_BYTES, max(0, os.fstat(handle).st_size - _SAMPLE_BYTES) // 2))
+                finally:
+                    os.close(handle)
+            if time.monotonic() - began > _SAMPLE_SECONDS:
+                break
+        return min(_FASTEST, size / (time.monotonic() - began)) if size >= _SAMPLE_BYTES else _FASTEST
+
+
+class LocalCopy(t.Protocol):
+    """Its path does not exist before make()."""
+
+    location: Location
+    path: Path
+
+    def cost(self) -> Cost:
+        """What make() would have to copy."""
+
+    def make(self, *, attempted: str, timeout: float) -> None:
+        """Raises CopyFailed, with `expired` in its details if the time is up."""
+
+
+@dataclasses.dataclass
+class FullCopy:
+    """A LocalCopy of everything."""
+
+    location: Location
+    path: Path
+    excludes: Excludes
+
+    def cost(self) -> Cost:
+        return Cost(self.location.path, walk(self.location.path, self.excludes, is_live=True))
+
+    def make(self, *, attempted: str, timeout: float) -> None:
+        partial_trees.copy(self.location.path, self.path, self.excludes, attempted=attempted, timeout=timeout)

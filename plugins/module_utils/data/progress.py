@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe how far a transfer has come. A module cannot print, so it leaves a line in a file that the controller reads."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import io
+import os
+import time
+import typing as t
+from pathlib import Path
+
+from ..listing import duration_text, size_text
+from . import workspace
+
+#: Seconds over which the rate is averaged.
+_RECENT = 60
+
+
+def progress_file() -> Path:
+    """It belongs to whoever has the data lock. It is read without sudo, and has only names and sizes."""
+    return workspace.LOCK.with_suffix(".progress")
+
+
+def publish(line: str) -> None:
+    """Replace the line; remove the file for an empty one. A failure costs only the display."""
+    file = progress_file()
+    with contextlib.suppress(OSError):
+        if not line:
+            file.unlink()
+            return
+        partial = file.with_suffix(".partial")
+        partial.write_bytes(line.encode(errors="replace") + b"\n")
+        partial.chmod(0o644)
+        os.replace(partial, file)
+
+
+class Meter:
+    """Puts the progress of one transfer into words. `total` has its bytes, or 0 if they are unknown."""
+
+    def __init__(self, subject: str, total: int, show: t.Callable[[str], None] = publish) -> None:
+        self._subject, self.total, self._show = subject, total, show
+        self._samples = collections.deque([(time.monotonic(), 0)])
+
+    def update(self, done: int) -> None:
+        now, done = time.monotonic(), min(done, self.total or done)
+        while len(self._samples) > 1 and self._samples[0][0] < now - _RECENT:
+            self._samples.popleft()
+        then, before = self._samples[0]
+        self._samples.append((now, done))
+        rate = max(0, done - before) / max(now - then, 0.001)
+        amount = f"{size_text(done)} of {size_text(self.total)}" if self.total else size_text(done)
+        line = f"{self._subject}: {amount}, {size_text(int(rate))}/s"
+        if rate and done < self.total:
+            line += f", about {duration_text((self.total - done) / rate)} left"
+        self._show(line)
+
+
+class _Lines(io.RawIOBase):
+    def __init__(self, take: t.Callable[[bytes], object]) -> None:
+        super().__init__()
+        self._take, self._rest = take, b""
+
+    def write(self, chunk: t.Any) -> int:
+        *lines, self._rest = (self._rest + chunk).split(b"\n")
+        for line in lines:
+            self._take(line)
+        return len(chunk)
+
+
+def line_by_line(take: t.Callable[[bytes], object]) -> t.IO[bytes]:
+    """An output for a program that passes each line to a function as it arrives, and keeps none."""
+    return t.cast("t.IO[bytes]", _Lines(take))

@@ -1,0 +1,53 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Restore data for which a restored swarm has not waited, and release the parked services that need it."""
+
+from __future__ import annotations
+
+import dataclasses
+import fcntl
+import os
+
+from ...data import workspace
+from ...engine.host_storage import HostStorage
+from ...engine.storage import Policy
+from ...engine.survey import survey
+from ...module import Host
+from ...results.data_restore import ArrivalResult
+from ..recovery.read_storage import read_storage
+from ..recovery.unpark import Unpark
+from .restore import restore_data
+
+#: The options of swarm_data_restore that swarm_data_arrival lacks.
+_FIXED = {
+    "existing": "keep",
+    "keep_going": True,
+    "resume": False,
+    "in_place": False,
+    "undo": "",
+    "postponed": (),
+    "services": (),
+    "run": None,
+}
+
+
+def run_arrival(host: Host) -> ArrivalResult:
+    return _restore(host) if host.params["state"] == "restored" else _release(host)
+
+
+def _restore(host: Host) -> ArrivalResult:
+    host.params = {**host.params, **_FIXED}
+    restored = restore_data(host)
+    return ArrivalResult(**vars(restored), storage=[read_storage(host, host.params["mounted_paths"])])
+
+
+def _release(host: Host) -> ArrivalResult:
+    """Several hosts may ask at once. A release is a rollback, so a second one would park the service again."""
+    hosts = [HostStorage.from_facts(facts) for facts in host.params["host_storage"]]
+    policy = dataclasses.replace(Policy.from_options(host.params), allow_empty=False)
+    survey(host.engine).require_manager()
+    with os.fdopen(os.open(workspace.LOCK.with_suffix(".release"), os.O_RDWR | os.O_CREAT, 0o600), "r+b") as turn:
+        fcntl.flock(turn, fcntl.LOCK_EX)
+        result = Unpark(host, policy, hosts).run()
+    return ArrivalResult(changed=result.changed, released=result.released)

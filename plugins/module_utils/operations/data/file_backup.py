@@ -1,0 +1,201 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Store the files of one task with the method pause or live. docs/incremental_backups.md describes the steps."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import itertools
+import time
+import typing as t
+
+from ...data import progress, trees
+from ...data.entries import walk
+from ...data.incremental import timestamps
+from ...data.incremental.changes_copy import ChangesCopy, Unproven
+from ...data.incremental.live_tree import LiveTree
+from ...data.local_copy import Cost, FullCopy
+from ...data.locations import Volumes
+from ...data.repository import Snapshot
+from ...data.workspace import Workspace
+from ...errors import Refused
+from ...host.disk import room
+from ...module import Host
+from ...moment import moment_text
+from .pause import Pause
+from .pause_forecast import Forecast, Need
+from .upload import Item, Uploads, names_of
+
+#: Up to these bytes and entries, a full copy takes less time than a second start of restic.
+SMALL_BYTES, SMALL_ENTRIES = 16 << 20, 1000
+#: With more bytes or entries left for the pause, further live passes try to catch up.
+_BEHIND_BYTES, _BEHIND_ENTRIES = 256 << 20, 10_000
+#: Files in doubt are left out of one pass and read in the next, so catching up takes two further passes.
+_MOST_PASSES = 3
+#: Seconds within which a file must have changed for check mode to suspect that it is busy.
+_LATELY = 60
+
+
+@dataclasses.dataclass(frozen=True)
+class StoredFiles:
+    item: Item
+    created: str
+    snapshot: Snapshot
+    entry: str
+    is_unpaused: bool = False  #: whether it proved to be consistent without a pause
+
+
+def is_small(items: t.Sequence[Item]) -> bool:
+    if sum(item.allocated for item in items) > SMALL_BYTES:
+        return False
+    entries = (entry for item in items for entry in walk(item.location.path, item.excludes, is_live=True))
+    return not any(itertools.islice(entries, SMALL_ENTRIES, None))
+
+
+class FileBackup:
+    """Of one group. Its methods raise SwarmError or OSError."""
+
+    def __init__(self, host: Host, volumes: Volumes, uploads: Uploads, pause: Pause, items: t.Sequence[Item]) -> None:
+        self._host, self._steps, self._uploads, self._pause, self._items = host, host.steps, uploads, pause, items
+        self._workspaces = {item.location.data: Workspace.for_backup(volumes, item.location) for item in items}
+        self._names = names_of(items)
+        self._is_small = is_small(items) and all(room(each.disk) > SMALL_BYTES for each in self._workspaces.values())
+        self._trees = {item.location.data: uploads.live_tree(item) for item in items if not self._why_in_full(item)}
+        #: Why an incremental copy was given up.
+        self.fallback = ""
+
+    def _why_in_full(self, item: Item) -> str:
+        if self._host.params["full_copy"]:
+            return "full_copy is set"
+        return "it is small" if self._is_small else timestamps.distrust(item.location.path)
+
+    @property
+    def _reason(self) -> str:
+        for item in self._items:
+            if why := self._why_in_full(item):
+                return f"All of {item} is copied, because {why}"
+        return self.fallback.rstrip(".") or "That is what changes while the backup runs"
+
+    def store_live(self) -> t.Iterator[StoredFiles]:
+        for item in self._items:
+            created, path, tree = moment_text(), item.location.path, self._trees.get(item.location.data)
+            with self._steps.step(f"store {item}"):
+                if tree:
+                    snapshot = _with_all_passes(tree.store_everything(), tree)
+                else:
+                    repository = self._uploads.repository(item, item.allocated, item.allocated)
+                    snapshot = repository.store_tree(path, is_live=True, excludes=item.excludes)
+            yield StoredFiles(item, created, snapshot, path.name)
+
+    def store_consistent(self) -> list[StoredFiles]:
+        """Store all items as they are at one moment."""
+        try:
+            return self._store_consistent()
+        except Unproven as error:
+            self.fallback, self._trees = str(error), {}
+            return self._store_consistent()
+
+    def _store_consistent(self) -> list[StoredFiles]:
+        passes = 0
+        while True:
+            passes += 1
+            may_repeat = bool(self._trees) and passes < _MOST_PASSES
+            if self._pass_and_check_idle():
+                if all(tree.is_whole for tree in self._trees.values()):
+                    return list(map(self._unpaused, self._items))
+                if may_repeat:
+                    for tree in self._trees.values():
+                        tree.await_rest()
+                    continue
+            with contextlib.ExitStack() as cleanup:
+                with self._steps.step("prepare the copy"):
+                    progress.publish(f"preparing the copy of {self._names}")
+                    copies = [self._local_copy(item, cleanup) for item in self._items]
+                    needs = list(map(Need.of, copies))
+                    if may_repeat and self._is_far_behind(needs):
+                        continue
+                    self._require_feasible(needs, copies)
+                created = moment_text()
+                with self._steps.step("pause and copy"):
+                    self._pause.copy(copies, timeout=self._uploads.seconds(self._names))
+                return [self._store_copy(item, copy, created) for item, copy in zip(self._items, copies)]
+
+    def _pass_and_check_idle(self) -> bool:
+        """All checks follow all passes, so there was one moment at which every tree equalled its snapshot."""
+        for data, tree in self._trees.items():
+            with self._steps.step(f"store {data} while it is in use"):
+                tree.store_settled()
+        return len(self._trees) == len(self._items) and all(tree.check_unchanged() for tree in self._trees.values())
+
+    def _unpaused(self, item: Item) -> StoredFiles:
+        tree = self._trees[item.location.data]
+        return StoredFiles(item, moment_text(), _with_all_passes(tree.snapshot, tree), tree.root.name, is_unpaused=True)
+
+    def _local_copy(self, item: Item, cleanup: contextlib.ExitStack) -> FullCopy | ChangesCopy:
+        workspace = cleanup.enter_context(self._workspaces[item.location.data].temporary())
+        tree = self._trees.get(item.location.data)
+        if tree is None or not tree.root.is_dir():
+            return FullCopy(item.location, workspace / "data", item.excludes)
+        copy = cleanup.enter_context(contextlib.closing(ChangesCopy(item.location, tree, workspace)))
+        copy.prepare()
+        return copy
+
+    def _is_far_behind(self, needs: t.Sequence[Need]) -> bool:
+        forecast = Forecast([each for each in needs if each.location.data in self._trees], "")
+        try:
+            forecast.require_room()
+        except Refused:
+            return True
+        return forecast.copied > _BEHIND_BYTES or forecast.entries > _BEHIND_ENTRIES
+
+    def _require_feasible(self, needs: t.Sequence[Need], copies: t.Sequence[FullCopy | ChangesCopy]) -> None:
+        forecast = Forecast(needs, self._reason)
+        forecast.require_room()
+        if not self._is_small and self._would_pause():
+            forecast.rehearse(copies, self._host.params["pause_limit"])
+        forecast.flush()
+
+    def _would_pause(self) -> bool:
+        return bool(self._pause.running_writers([item.location for item in self._items]))
+
+    def _store_copy(self, item: Item, copy: FullCopy | ChangesCopy, created: str) -> StoredFiles:
+        with self._steps.step(f"store {item}"):
+            if isinstance(copy, ChangesCopy):
+                snapshot = _with_all_passes(copy.store(), self._trees[item.location.data])
+            else:
+                snapshot = self._uploads.repository(item, item.allocated, item.allocated).store_tree(copy.path)
+        return StoredFiles(item, created, snapshot, copy.path.name)
+
+    def predict(self) -> None:
+        """Raise Refused if store_consistent() is likely to. It changes nothing."""
+        try:
+            self._predict(time.time() - _LATELY)
+        except Refused:
+            if not self._trees:
+                raise
+            since = time.time()  # those files may be new, and no longer busy
+            time.sleep(timestamps.WRITE_TIME)
+            self._predict(since)
+
+    def _predict(self, since: float) -> None:
+        needs = []
+        for item in self._items:
+            path, disk = item.location.path, self._workspaces[item.location.data].disk
+            cost, is_full = Cost(path), item.location.data not in self._trees
+            for name, status in walk(path, item.excludes, is_live=True):
+                if is_full or since <= status.st_ctime <= time.time():
+                    cost.add(name, status)
+                else:
+                    cost.stand_ins += 1
+            needs.append(Need(item.location, cost, disk, trees.is_likely_to_clone(path, disk)))
+        forecast = Forecast(needs, self._reason)
+        if forecast.entries:
+            forecast.require_room()
+            if not self._is_small and self._would_pause():
+                forecast.require_time(self._host.params["pause_limit"])
+
+
+def _with_all_passes(snapshot: Snapshot, tree: LiveTree) -> Snapshot:
+    return dataclasses.replace(snapshot, added=tree.added)

@@ -1,0 +1,166 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Restore a copy over the current data, after storing that in the repository.
+
+The data is renamed into its workspace meanwhile, so that not even a deployment can start a task on a part of it.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import typing as t
+from pathlib import Path
+
+from ...data import partial_trees, trees
+from ...data.entries import stamp, walk
+from ...data.incremental import timestamps
+from ...data.incremental.live_tree import LiveTree
+from ...data.incremental.parents import Parents
+from ...data.layout import Download
+from ...data.leftover import Leftover
+from ...data.locations import Volumes
+from ...data.note_tags import UNDO_TAG, key_of
+from ...data.private import PrivatePlaces, stray_secret
+from ...data.repository import DataRepository
+from ...data.staging import ASIDE, DOWNLOAD, EMPTIED, READY, REST, TAKEN
+from ...data.undo_record import UndoRecord
+from ...encoding import Json
+from ...errors import CopyFailed, Refused
+from ...host.disk import replace_file, sync_directory
+from ...module import Host
+from ...parsing.excludes import Excludes
+from .download import Downloader, data_names
+
+#: Days for which the last backup's knowledge of unchanged files is used.
+_REREAD_DAYS = 30
+
+
+def obstacle_of(download: Download) -> str:
+    """Why a copy cannot be restored in place, as a clause; empty if it can."""
+    staging = download.stagings[0]
+    if download.snapshot["restore"]:
+        return "it is a dump"
+    if staging.location.is_network:
+        return "it is network storage"
+    if staging.holes:
+        return "another copy or a mount lies inside it"
+    return "" if staging.is_taken or staging.location.path.is_dir() else "it is not a directory"
+
+
+def undo_tags(params: t.Mapping[str, t.Any]) -> list[str]:
+    return [UNDO_TAG, f"swarm={params['cluster_id']}", f"point={params['undo_id']}"]
+
+
+def undo_snapshots(repository: DataRepository, params: t.Mapping[str, t.Any]) -> list[Json]:
+    """The option snapshots, with what the first restore in place since the option undo has stored of each destination."""
+    stored = repository.snapshots_with(UNDO_TAG, f"swarm={params['cluster_id']}")
+    described = [(dict(tag.partition("=")[::2] for tag in each["tags"]), each) for each in reversed(stored)]
+    if not any(tags["point"] == params["undo"] for tags, dummy in described):
+        known = ", ".join(sorted({tags["point"] for tags, dummy in described})) or "none"
+        raise Refused(
+            f"undo the restore {params['undo']}", "the repository has no such data", f"Use one of its IDs: {known}"
+        )
+    replaced: list[Json] = []
+    for given in params["snapshots"]:
+        key = key_of(data_names(given))
+        own = [(tags, each) for tags, each in described if tags.get("place") == key and tags["point"] >= params["undo"]]
+        if not own:
+            cause = f"it has not overwritten {data_names(given)} on this host"
+            raise Refused(
+                f"undo the restore {params['undo']}", cause, "Name only the volumes that were restored in place"
+            )
+        tags, snapshot = min(own, key=lambda pair: pair[0]["point"])
+        data = [{**each, "allocated": int(tags["allocated"])} for each in given["data"]]
+        entry = os.path.basename(snapshot["paths"][0])
+        replaced.append({**given, "snapshot": snapshot["id"], "entry": entry, "restore": "", "data": data})
+    return replaced
+
+
+class Overwrite:
+    """The restore in place of one copy. Each step can be repeated after a kill."""
+
+    def __init__(self, host: Host, volumes: Volumes, downloader: Downloader, download: Download) -> None:
+        self._host, self._volumes, self._downloader, self._snapshot = host, volumes, downloader, download.snapshot
+        self.staging = download.stagings[0]
+        self._path, self._workspace = self.staging.location.path, self.staging.workspace.path
+        self._excludes = Excludes(download.snapshot["data"][0]["excludes"])
+
+    @property
+    def undo_id(self) -> str:
+        return UndoRecord.read(self._workspace).id
+
+    @property
+    def reusable_bytes(self) -> int:
+        """The space of the current data, unless that is in the workspace already."""
+        return 0 if self.staging.is_taken else partial_trees.measure(self._path, self._excludes).allocated
+
+    def require_storable(self) -> None:
+        if self.staging.is_taken:
+            return
+        reason = PrivatePlaces(self._host.state.path, ()).reason(self._path) or stray_secret(
+            self._path, timeout=self._host.params["transfer_timeout"], excluded=self._excludes
+        )
+        if reason:
+            attempted = f"store the current data of {self.staging.location}"
+            raise Refused(attempted, f"{reason}, and every node can read the repository", "Move these files away")
+
+    def save(self) -> None:
+        """Store the current data, which no container may use."""
+        if self.staging.is_taken:
+            return
+        location, digest = self.staging.location, self._digest()
+        if UndoRecord.read(self._workspace).digest == digest:
+            return
+        allocated = self.reusable_bytes
+        repository = self._downloader.repository.about(f"the current data of {location}", allocated)
+        repository = repository.tagged(*undo_tags(self._host.params))
+        parents = Parents(self._volumes.root, self._path)
+        parent = None if timestamps.distrust(self._path) else parents.usable(repository.snapshot_ids(), _REREAD_DAYS)
+        tree = LiveTree(self._path, self._excludes, parents, parent, lambda *sizes: repository)
+        tree.store_everything(f"place={key_of(location)}", f"allocated={allocated}").require_whole()
+        if self._digest() != digest:
+            remedy = "Stop the program that writes to it, and run again"
+            raise CopyFailed(f"store the current data of {location}", "it has changed meanwhile", remedy)
+        UndoRecord(self._host.params["undo_id"], digest).write(self.staging.begin())
+
+    def _digest(self) -> str:
+        """The root is left out, because the workspace may lie in it."""
+        digest = hashlib.sha256()
+        for path, status in walk(self._path, self._excludes, is_live=True):
+            if path:
+                digest.update(repr((path, stamp(status))).encode())
+        return digest.hexdigest()
+
+    def run(self) -> None:
+        """Turn the saved data into a finished download."""
+        if (self._workspace / READY).exists():
+            self._finish_other_snapshot()
+        replace_file(self._workspace / TAKEN, b"")
+        directory = self._workspace / DOWNLOAD
+        directory.mkdir(exist_ok=True)
+        self._current_data(directory).rename(directory / self._snapshot["entry"])
+        sync_directory(directory)
+        self._downloader.download(self._snapshot, [self._workspace])
+        self.staging.mark_ready()
+
+    def _finish_other_snapshot(self) -> None:
+        """An interrupted run was moving it into place. It is in the repository, so it need not be saved."""
+        Leftover(self._volumes, self.staging.location).put_in_place()
+        for name in (REST, EMPTIED, ASIDE, READY):
+            trees.remove_tree(self._workspace / name)
+
+    def _current_data(self, directory: Path) -> Path:
+        """Where it is, as a directory that can be renamed."""
+        for taken in (self.staging.content, *directory.iterdir()):
+            if os.path.lexists(taken):
+                return taken
+        if self._workspace.parent != self._path:
+            return self._path
+        gathered = self._workspace / "entries"
+        gathered.mkdir(exist_ok=True)
+        for name in trees.entries_of(self._path):
+            if not os.path.lexists(gathered / name):
+                (self._path / name).rename(gathered / name)
+        return gathered

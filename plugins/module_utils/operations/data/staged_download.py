@@ -1,0 +1,95 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Download one snapshot into the workspaces beside its destinations."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import typing as t
+from pathlib import Path
+
+from ...data import trees
+from ...data.layout import Download, Layout
+from ...data.locations import Volumes
+from ...data.staging import CONTENT, Staging
+from ...data.workspace import Workspace
+from ...errors import CopyFailed
+from ...host.disk import require_room
+from .download import Downloader
+
+
+class StagedDownloads:
+    """For the snapshots of a module's options."""
+
+    def __init__(self, params: t.Mapping[str, t.Any], volumes: Volumes, downloader: Downloader, layout: Layout) -> None:
+        self._params, self._volumes, self._downloader, self._layout = params, volumes, downloader, layout
+
+    def run(self, download: Download, stagings: t.Sequence[Staging]) -> None:
+        """Make these parts of a download ready. Raises CopyFailed, or Refused if a disk lacks the room."""
+        can_continue = not download.snapshot["restore"] and self._downloader.repository.repairs_files
+        if download.snapshot["restore"]:
+            self._downloader.docker.remove_one_off()
+        try:
+            with disk_errors(f"restore {download}"):
+                for staging in stagings:
+                    if can_continue and staging is download.stagings[0]:
+                        staging.begin_or_continue()
+                    else:
+                        staging.begin()
+                self._fetch(download)
+                for staging in download.stagings:
+                    self._layout.require_same_approaches(staging)
+                for mount in (staging for staging in stagings if staging in download.mounts):
+                    self._copy_to_mount(download.mounts[mount], mount)
+                for staging in stagings:
+                    staging.mark_ready()
+        except CopyFailed as error:
+            if error.attempted.startswith("run restic"):
+                error.attempted += f" for {download}"
+            raise
+
+    def _fetch(self, download: Download) -> None:
+        """A restore command cannot see a private mount, so it builds the files in the data root."""
+        snapshot, workspaces = download.snapshot, self._workspaces(download)
+        if not snapshot["restore"] or not any(each.location.is_private_mount for each in download.stagings):
+            self._downloader.download(snapshot, workspaces)
+            return
+        attempted, timeout = f"restore {download}", self._params["transfer_timeout"]
+        with Workspace.in_data_root(self._volumes, "restore", str(download)).temporary() as scratch:
+            require_room(scratch, sum(data["allocated"] for data in snapshot["data"]), attempted=attempted)
+            directories = [scratch / str(number) for number in range(len(workspaces))]
+            for directory in directories:
+                directory.mkdir()
+            self._downloader.download(snapshot, directories)
+            for directory, workspace in zip(directories, workspaces):
+                trees.copy_tree(directory / CONTENT, workspace / CONTENT, attempted=attempted, timeout=timeout)
+
+    def _workspaces(self, download: Download) -> list[Path]:
+        """One for each destination of a snapshot. What a dump builds for a path that another one has is dropped."""
+        workspaces = []
+        for number, destination in enumerate(self._layout.requested_for(download)):
+            if destination.download is download:
+                workspaces.append(destination.staging.workspace.path)
+            else:
+                workspaces.append(download.stagings[0].workspace.path / f"unused-{number}")
+                workspaces[-1].mkdir()
+        return workspaces
+
+    def _copy_to_mount(self, outer: Staging, mount: Staging) -> None:
+        """Stage a part of a download on the file system that is mounted there. Without such a part, the mount stays as it is."""
+        source = outer.staged(mount.location.path)
+        if source.is_dir() and os.path.realpath(source) == str(source):
+            attempted = f"restore {mount.location.path} of {outer.location}"
+            require_room(mount.workspace.path, trees.allocated_bytes(source), attempted=attempted)
+            trees.copy_tree(source, mount.content, attempted=attempted, timeout=self._params["transfer_timeout"])
+            self._layout.require_same_approaches(mount)
+
+
+@contextlib.contextmanager
+def disk_errors(attempted: str) -> t.Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        raise CopyFailed(attempted, str(error), "Check the path, its permissions and the free space") from error

@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The snapshots in the repository of the volumes that belong to no recovery point (docs/data_format.md). Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data.note_tags import UNDO_TAG, UNPRUNED_TAG, UPLOAD_TAG
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of, tag_value
+
+
+@dataclasses.dataclass(frozen=True)
+class Note:
+    snapshot: str
+    cluster_id: str
+    run: str  #: the start of the run that wrote it, in the form of a point's ID
+
+    def days_from(self, time: str) -> float:
+        """A note from the future counts as old, too."""
+        return abs(moment(time) - moment(created_of(self.run))) / 86400
+
+
+@dataclasses.dataclass
+class Notes:
+    """Those of all swarms."""
+
+    unfinished: list[Note] = dataclasses.field(default_factory=list)  #: of large uploads
+    finished: list[Note] = dataclasses.field(default_factory=list)
+    unpruned: list[Note] = dataclasses.field(default_factory=list)
+    undo: list[Note] = dataclasses.field(default_factory=list)
+
+    @classmethod
+    def of(cls, oldest_first: t.Iterable[t.Mapping[str, t.Any]]) -> Notes:
+        notes = cls()
+        begun: dict[tuple[str, str], list[Note]] = {}
+        for snapshot in oldest_first:
+            tags, note = (
+                snapshot.get("tags") or (),
+                Note(snapshot["id"], tag_value(snapshot, "swarm"), tag_value(snapshot, "point")),
+            )
+            upload = note.cluster_id, tag_value(snapshot, "upload")
+            if not created_of(note.run):
+                continue
+            if UPLOAD_TAG in tags:
+                begun.setdefault(upload, []).append(note)
+            elif UNPRUNED_TAG in tags:
+                notes.unpruned.append(note)
+            elif UNDO_TAG in tags:
+                notes.undo.append(note)
+            else:
+                notes.finished += begun.pop(upload, ())
+        notes.unfinished = [note for own in begun.values() for note in own]
+        return notes

@@ -1,0 +1,204 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which data of a lost swarm is restored only after the swarm is back, and in which order. Pure.
+
+Only data that no task can use before its service is released may wait. docs/parked_services.md has the rules.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import fnmatch
+import glob
+import posixpath
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    TEMPLATE,
+    LocalData,
+    bound_path,
+    is_system_path,
+    paths_overlap,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, size_text
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import ArrivalResult, DataRestoreResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
+    HostReports,
+    HostSteps,
+    ImageStep,
+    SnapshotStep,
+    VolumeStep,
+    add_result,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+#: Bytes of each host for which the swarm waits. Releasing a service later takes longer than their download.
+SMALL = 64_000_000
+
+
+@dataclasses.dataclass(frozen=True)
+class Arrival:
+    """One call of swarm_data_arrival."""
+
+    state: t.Literal["restored", "released"]
+    host: str
+    label: str
+    snapshots: list[SnapshotStep] = dataclasses.field(default_factory=list)
+    images: list[ImageStep] = dataclasses.field(default_factory=list)
+    required_paths: list[str] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass
+class LateData:
+    """By the host that downloads it."""
+
+    steps: dict[str, list[Arrival]] = dataclasses.field(default_factory=dict)
+    postponed: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: IDs of snapshots
+    lines: list[str] = dataclasses.field(default_factory=list)
+
+    @classmethod
+    def of(
+        cls,
+        play: Play,
+        hosts: t.Mapping[str, HostSteps],
+        manager: str,
+        guarded_mounts: t.Mapping[str, bool] | None,
+        first: t.Sequence[str],
+    ) -> LateData:
+        """Without `guarded_mounts` the swarm is back already, and the decisions of the run that restored it hold."""
+        late = cls()
+        for host, steps in hosts.items():
+            checked = play.outcome("data_checked", DataRestoreResult, host).value or DataRestoreResult()
+            missing = {each.source: each for each in checked.data if each.action == "restored"}
+            wanted = [each for each in steps.snapshots if all(data.source in missing for data in each.data)]
+            if guarded_mounts is None:
+                may_wait = [each for each in wanted if all(missing[data.source].was_postponed for data in each.data)]
+            elif (
+                guarded_mounts and play.infos[host].state == "inactive"
+            ):  # a node that has survived counts as having its data
+                may_wait = [
+                    each for each in wanted if all(_may_wait(data, steps, guarded_mounts) for data in each.data)
+                ]
+            else:
+                continue
+            for batch in _late_batches(may_wait, steps, first):
+                late._add(host, manager, steps, batch)
+            if host in late.steps:
+                labels = (each.label for each in late.steps[host] if each.snapshots)
+                late.lines.append(f"{host}: the swarm will not wait for {'; then '.join(labels)}")
+            for snapshot in (each for each in wanted if each not in may_wait and _size([each]) > SMALL):
+                late.lines.append(
+                    f"{host}: {_label([snapshot])} comes first, because parking does not hold back all tasks that mount it"
+                )
+        return late
+
+    def _add(self, host: str, manager: str, steps: HostSteps, batch: list[SnapshotStep]) -> None:
+        data = [each for snapshot in batch for each in snapshot.data]
+        paths = [path for path in steps.required_paths if any(path == each.source for each in data)]
+        images = [each for each in steps.images if any(one.image in (each.id, *each.tags) for one in batch)]
+        self.postponed.setdefault(host, []).extend(each.snapshot for each in batch)
+        self.steps.setdefault(host, []).extend(
+            [
+                Arrival("restored", host, _label(batch), batch, images, paths),
+                Arrival("released", manager, "start its services"),
+            ]
+        )
+
+    def outcome(self, play: Play, hosts: t.Mapping[str, HostSteps]) -> HostReports:
+        """What the hosts have restored. A release that has failed is repeated for all services afterwards."""
+        reports = HostReports()
+        for host, steps in self.steps.items():
+            outcome = play.outcome("data_arrived", ArrivalResult, host)
+            for number, step in enumerate(steps):
+                item = outcome.items[number] if number < len(outcome.items) else None
+                if item and item.value:
+                    result = dataclasses.replace(
+                        item.value,
+                        data=[each for each in item.value.data if each.action != "kept" or each.was_postponed],
+                    )
+                    add_result(reports, host, hosts[host], result, is_done=True)
+                    if result.released:
+                        reports.lines.append(f"Released with their data: {', '.join(result.released)}")
+                elif step.snapshots:
+                    cause = (item or outcome).cause or "the host did not answer"
+                    reports.problems.append(f"{host}: {step.label} was not restored: {cause}.")
+        if reports.problems:
+            reports.problems.append(
+                "Services without their data stay parked. Run the same command again: what was restored stays."
+            )
+        return reports
+
+
+def first_services(given: t.Iterable[str], point: Point) -> list[str]:
+    """The names that restore_first means, in its order. Raises Refused."""
+    names = []
+    for entry in given:
+        kind, dummy, pattern = entry.rpartition("/")
+        candidates = {name: service.stack if kind == "stack" else name for name, service in point.services.items()}
+        found = [name for name in sorted(candidates) if fnmatch.fnmatchcase(candidates[name], pattern)]
+        if not found or kind not in ("", "service", "stack"):
+            remedy = f"Give service/NAME or stack/NAME. It has the data of {abridged(sorted(point.services), 20)}"
+            raise Refused(f"use {entry} in restore_first", "the recovery point has no data of such a service", remedy)
+        names += found
+    return names
+
+
+def _may_wait(data: VolumeStep, steps: HostSteps, guarded_mounts: t.Mapping[str, bool]) -> bool:
+    """Its tasks must name exactly this data, because a release looks only at the mounts of the service."""
+    path = bound_path(data.options) if data.kind == "volume" else data.source
+    if _name(data) in steps.aliased:
+        return False
+    for source, is_guarded in guarded_mounts.items():
+        pattern = TEMPLATE.sub("*", glob.escape(posixpath.normpath(source)))
+        if fnmatch.fnmatchcase(data.source, pattern) or (data.kind == "volume" and "{{" in pattern):
+            # A volume that is named after its node is renamed when the node joins.
+            if not is_guarded or ".Node.ID" in source or "{{" in pattern:
+                return False
+        elif f"/volumes/{data.source}/" in f"{source}/" or (
+            not is_system_path(source) and paths_overlap(_fixed_part(source), path)
+        ):
+            return False
+    return True
+
+
+def _fixed_part(source: str) -> str:
+    return posixpath.dirname(source.partition("{{")[0]) if "{{" in source else source
+
+
+def _late_batches(
+    snapshots: t.Sequence[SnapshotStep], steps: HostSteps, first: t.Sequence[str]
+) -> list[list[SnapshotStep]]:
+    """The data of one service after the other: the named ones, then the smallest, and last what no service uses."""
+    by_service: dict[str, list[SnapshotStep]] = {}
+    for snapshot in snapshots:
+        for user in {user for data in snapshot.data for user in steps.users[_name(data)]} or {""}:
+            by_service.setdefault(user, []).append(snapshot)
+    by_size = sorted(by_service, key=lambda name: (not name, _size(by_service[name]), name))
+    taken: dict[str, SnapshotStep] = {}
+    for name in by_size:
+        if _size([*taken.values(), *by_service[name]]) <= SMALL:
+            taken.update((each.snapshot, each) for each in by_service[name])
+    batches: list[list[SnapshotStep]] = []
+    for name in (*first, *by_size):
+        own = [each for each in by_service.get(name, ()) if each.snapshot not in taken]
+        taken.update((each.snapshot, each) for each in own)
+        if batches and _size([*batches[-1], *own]) <= SMALL:
+            batches[-1] += own
+        elif own:
+            batches.append(own)
+    return batches
+
+
+def _label(snapshots: t.Sequence[SnapshotStep]) -> str:
+    return f"{abridged(_name(data) for each in snapshots for data in each.data)} ({size_text(_size(snapshots))})"
+
+
+def _name(data: VolumeStep) -> str:
+    return str(LocalData(data.kind, data.source))
+
+
+def _size(snapshots: t.Iterable[SnapshotStep]) -> int:
+    return sum(max(data.size for data in snapshot.data) for snapshot in snapshots)

@@ -1,0 +1,308 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each safeguard of docs/incremental_backups.md, against the change that only it notices. restic is real."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import struct
+import time
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data import local_copy, trees
+from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental import live_tree, timestamps
+from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental.parents import Parents
+from ansible_collections.quorate.swarm.plugins.module_utils.host import disk
+from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts as mount_table
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import file_backup, upload
+from ansible_collections.quorate.swarm.tests.unit import busy_tree
+from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
+from ansible_collections.quorate.swarm.tests.unit.busy_tree import mapped, swap
+from ansible_collections.quorate.swarm.tests.unit.data_node import write
+from ansible_collections.quorate.swarm.tests.unit.incremental_node import IncrementalNode
+
+MIB = 1 << 20
+
+
+@pytest.fixture(name="repository", scope="module")
+def _repository(tmp_path_factory):
+    return Repository(tmp_path_factory.mktemp("restic"))
+
+
+@pytest.fixture(name="node")
+def _node(tmp_path, monkeypatch, run_module, repository):
+    node = IncrementalNode(tmp_path, monkeypatch, run_module, repository)
+    write(node.tree, {"old/photo": "unchanged" * 1000, "log": "first"})
+    return node
+
+
+def scribbler(path):
+    """Writes to a mapped page. That changes a timestamp only if the page has been flushed since the last write."""
+    page = mapped(path)
+
+    def scribble():
+        page[:8] = os.urandom(8)
+
+    return scribble
+
+
+def keep_busy(node, name="log"):
+    def append():
+        with (node.tree / name).open("a") as file:
+            file.write("more")
+
+    node.after_pass = append
+
+
+def stamps(tree):
+    return {path: (path.lstat().st_mtime_ns, path.lstat().st_ctime_ns) for path in (tree, *tree.rglob("*"))}
+
+
+class TestCost:
+    @pytest.mark.parametrize("method", ["pause", "live"])
+    def test_an_idle_volume_is_neither_paused_nor_read_and_needs_no_space(self, node, monkeypatch, method):
+        node.back_up(method=method)
+        monkeypatch.setattr(disk, "MARGIN", 1 << 60)
+        (node.tree / "log").write_text("during the day")
+        node.back_up(method=method)
+        (only,) = node.passes
+        assert not node.was_paused and "--force" not in only
+
+    def test_a_pause_copies_only_what_has_changed(self, node):
+        blocks = {}
+        keep_busy(node)
+        node.before_merge = lambda copy: blocks.update(
+            {name: (copy / name).stat().st_blocks for name in ("log", "old/photo")}
+        )
+        node.back_up()
+        assert node.was_paused and blocks["log"] and not blocks["old/photo"]
+
+    def test_further_passes_catch_up_with_a_large_change(self, node, monkeypatch):
+        monkeypatch.setattr(file_backup, "_BEHIND_ENTRIES", 5)
+        node.after_pass = lambda: (write(node.tree, dict.fromkeys("abcdefgh", "new")), node.stay_quiet())
+        node.back_up()
+        assert not node.was_paused
+
+    def test_the_full_copy_can_be_forced(self, node):
+        node.back_up(full_copy=True)
+        assert node.was_paused and not node.passes
+
+    def test_excluded_paths_cause_no_pause(self, node):
+        keep_busy(node)
+        (stored,) = node.attempt(excludes=["log"])["stored"]
+        assert not node.was_paused and set(node.restored(stored)) == {".", "old", "old/photo"}
+
+    def test_a_large_upload_is_announced_before_it_begins(self, node, monkeypatch):
+        monkeypatch.setattr(upload, "_LARGE", 5000)
+        for point in ("1", "2"):
+            node.back_up(tags=["swarm=announced", f"point={point}"])
+        listed = json.loads(node.repository.restic("snapshots", "--no-lock", "--json", "--tag=swarm=announced"))
+        note, first, dummy = (set(each["tags"]) for each in listed)
+        assert note == {*first, "quorate-swarm-upload-1"}
+
+
+class TestHiddenChanges:
+    def test_a_page_that_was_dirty_before_the_backup(self, node):
+        node.after_pass = scribbler(node.tree / "map")
+        node.after_pass()
+        node.back_up()
+
+    def test_a_page_that_is_written_before_and_after_restic_reads_it(self, node):
+        node.before_pass = node.after_pass = scribbler(node.tree / "map")
+        assert not node.back_up()["notes"]
+
+    @pytest.mark.parametrize(("method", "most_patterns"), [("pause", 100), ("pause", 0), ("live", 100)])
+    def test_such_a_file_is_read_again_the_next_night_without_being_touched(
+        self, node, monkeypatch, method, most_patterns
+    ):
+        monkeypatch.setattr(live_tree, "_MOST_LEFT_OUT", most_patterns)
+        node.before_pass = node.after_pass = scribbler(node.tree / "$map [1]\n ")
+        node.attempt(method=method)
+        node.stay_quiet()
+        before = stamps(node.tree)
+        node.back_up(method=method)
+        assert not node.was_paused and stamps(node.tree) == before
+
+    def test_such_a_file_that_a_rename_hides_from_the_next_survey(self, node):
+        node.before_pass = node.after_pass = scribbler(node.tree / "old/map")
+        node.attempt()
+        node.stay_quiet()
+        (node.tree / "old").rename(node.tree / "away")
+        node.before_pass = lambda: ((node.tree / "away").rename(node.tree / "old"), node.stay_quiet())
+        node.back_up()
+        node.back_up()
+
+    def test_a_write_that_began_before_the_backup(self, node, monkeypatch):
+        """Without the flush, the page changes as a write in flight would."""
+        monkeypatch.setattr(trees, "flush", lambda path: None)
+        monkeypatch.setattr(timestamps, "WRITE_TIME", 3600)
+        monkeypatch.setattr(live_tree.LiveTree, "await_rest", lambda tree: None)
+        node.after_pass = scribbler(node.tree / "map")
+        node.after_pass()
+        node.back_up()
+
+    def test_a_change_between_the_preparation_and_the_pause(self, node):
+        keep_busy(node)
+        node.on_pause = lambda state: ((node.tree / "old/photo").write_text("different" * 1000), node.record())
+        node.back_up()
+
+    def test_directories_that_are_swapped_only_while_restic_reads(self, node):
+        left, right = node.tree / "left", node.tree / "right"
+        for dummy in range(1000):
+            for each in (left, right):
+                shutil.rmtree(each, ignore_errors=True)
+                each.mkdir()
+            write(node.tree, {"left/twin": "1", "right/twin": "2"})
+            if len({(each / "twin").stat().st_ctime_ns for each in (left, right)}) == 1:
+                break
+        node.before_pass = node.after_pass = lambda: swap(left, right)
+        node.back_up()
+
+    def test_a_changed_file_that_vanishes_during_the_check(self, node, monkeypatch):
+        def walk(*words, real=live_tree.walk, **options):
+            for entry in real(*words, **options):
+                if node.passes and entry[0] == b"old":
+                    (node.tree / "old/photo").unlink(missing_ok=True)
+                yield entry
+
+        monkeypatch.setattr(live_tree, "walk", walk)
+        keep_busy(node, "old/photo")
+        node.back_up()
+
+    def test_a_hard_link_in_a_renamed_directory(self, node):
+        os.link(node.tree / "old/photo", node.tree / "same")
+        node.after_pass = lambda: (node.tree / "old").rename(node.tree / "renamed")
+        assert not node.back_up()["notes"]
+
+    def test_a_stand_in_does_not_inherit_permissions(self, node):
+        entries = [(1, 7, -1), (2, 7, 1234), (4, 5, -1), (16, 7, -1), (32, 5, -1)]  # linux/posix_acl_xattr.h
+        acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *each) for each in entries)
+        os.setxattr(node.tree / "old", "system.posix_acl_default", acl)
+        keep_busy(node, "old/new")
+        node.back_up()
+
+    def test_a_volume_that_changes_while_the_next_one_is_read(self, node):
+        node.volume("second", page="1")
+        node.before_pass = lambda: len(node.passes) == 2 and (node.tree / "log").write_text("later")
+        node.back_up(names=("files", "second"))
+
+
+class TestProof:
+    @pytest.mark.parametrize("names", [["old/photo"], ["map"], ["old/photo", "map"]])
+    def test_a_stand_in_that_is_read_or_a_copy_that_is_skipped(self, node, names):
+        """Both together leave the number of unchanged files right."""
+
+        def spoil(copy):
+            for name in names:
+                mtime = (copy / name).stat().st_mtime_ns - 1
+                os.utime(copy / name, ns=(mtime, mtime))
+
+        def rewrite():
+            (node.tree / "map").write_bytes(os.urandom(8))
+            os.utime(node.tree / "map", (1, 1))
+
+        rewrite()
+        node.after_pass, node.before_merge = rewrite, spoil
+        assert "All files of volume files were copied" in node.back_up()["notes"][0]
+
+    def test_a_clock_that_is_set_during_the_backup(self, node, monkeypatch):
+        node.after_pass = lambda: set_clock(monkeypatch)
+        assert "the clock of this host was set" in node.back_up()["notes"][0]
+
+
+def set_clock(monkeypatch):
+    monkeypatch.setattr(time, "clock_gettime_ns", lambda clock, real=time.clock_gettime_ns: real(clock) + 10**10)
+
+
+class TestDoubt:
+    @pytest.mark.parametrize("event", ["lost", "damaged", "reboot", "clock", "interval", "forgotten", "replaced"])
+    def test_everything_is_read_again(self, node, monkeypatch, event):
+        (stored,) = node.back_up()["stored"]
+        (file,) = node.root.glob("quorate-swarm-parents/*")
+        boot = Path("/proc/sys/kernel/random/boot_id").read_text().strip()
+        {
+            "lost": file.unlink,
+            "damaged": lambda: file.write_text('{"version": 1, "root": '),
+            "reboot": lambda: file.write_text(file.read_text().replace(boot, "earlier")),
+            "clock": lambda: set_clock(monkeypatch),
+            "interval": lambda: monkeypatch.setattr(time, "time", lambda real=time.time: real() + 31 * 86400),
+            "forgotten": lambda: node.repository.restic("forget", stored["snapshot"]),
+            "replaced": lambda: shutil.copytree(node.tree.rename(node.tree.with_name("aside")), node.tree),
+        }[event]()
+        node.back_up()
+        assert "--force" in node.passes[0] and not node.was_paused
+
+    @pytest.mark.parametrize("inner", ["", "old"])
+    def test_other_file_systems_are_copied_in_full(self, node, monkeypatch, inner):
+        points = {**mount_table.mount_points(), node.tree / inner: "fuse.sshfs"}
+        monkeypatch.setattr(mount_table, "mount_points", lambda: points)
+        node.back_up()
+        assert node.was_paused and not node.passes
+
+    @pytest.mark.parametrize("method", ["pause", "live"])
+    def test_content_that_the_repository_has_lost_is_stored_again(self, node, tmp_path, method):
+        node.repository = Repository(tmp_path)
+        node.back_up(method=method)
+        for pack in tmp_path.glob("repository/data/*/*"):
+            pack.unlink()
+        node.repository.restic("rebuild-index")
+        node.back_up(method=method)
+
+    def test_two_repositories_each_keep_their_parent(self, node, tmp_path):
+        for repository in [node.repository, Repository(tmp_path), node.repository]:
+            node.repository = repository
+            node.back_up()
+        assert "--force" not in node.passes[0]
+
+    def test_a_record_of_version_1_is_read(self, node, monkeypatch):
+        node.back_up()
+        (file,) = node.root.glob("quorate-swarm-parents/*")
+        stored = json.loads((Path(busy_tree.__file__).with_name("fixtures") / "parents-1.json").read_text())
+        file.write_text(json.dumps({**stored, "root": json.loads(file.read_text())["root"]}))
+        monkeypatch.setattr(timestamps.Clock, "is_current", True)
+        parent = Parents(node.root, node.tree).usable(["0a1b2c3d" + "0" * 56], 100_000)
+        assert parent.doubts == [(1767225595000000000, 1767225610000000000)]
+
+
+class TestHopelessPause:
+    @pytest.fixture(autouse=True)
+    def _large_busy_file(self, node, monkeypatch):
+        (node.tree / "log").write_bytes(bytes(8 * MIB))
+        keep_busy(node)
+        sleep = time.sleep  # check mode watches the volume while it sleeps
+        monkeypatch.setattr(time, "sleep", lambda seconds: (sleep(seconds), node.after_pass()))
+        monkeypatch.setattr(trees, "can_clone", lambda *paths: False)
+        monkeypatch.setattr(trees, "is_likely_to_clone", lambda *paths: False)
+
+    @staticmethod
+    def assert_refused(node, result, cause):
+        assert not node.was_paused and not result["stored"] and set(node.volumes) == {"files"}
+        for words in (cause, "the largest file is log", "dump command", "method=live", "XFS"):
+            assert words in result["msg"]
+
+    @pytest.mark.parametrize("check", [False, True])
+    def test_without_room(self, node, monkeypatch, check):
+        monkeypatch.setattr(disk, "room", lambda place: 4 * MIB)
+        self.assert_refused(node, node.attempt(check=check), "4 MiB are available, 8 MiB are needed")
+
+    @pytest.mark.parametrize("check", [False, True])
+    def test_without_time(self, node, monkeypatch, check):
+        monkeypatch.setattr(local_copy, "_FASTEST", MIB)
+        node.docker.install("cp", "exec sleep 600")
+        self.assert_refused(node, node.attempt(check=check, pause_limit=1), "pause limit of 1 s would be reached")
+
+    def test_a_trial_that_is_quick_enough_overrules_the_estimate(self, node, monkeypatch):
+        monkeypatch.setattr(local_copy, "_FASTEST", 1000)
+        node.on_pause = lambda state: (node.stay_quiet(), node.record())
+        node.back_up()
+        assert node.was_paused
+
+    def test_check_mode_accepts_a_new_file_that_is_no_longer_busy(self, node, monkeypatch):
+        monkeypatch.setattr(disk, "room", lambda place: 0)
+        node.stay_quiet()
+        assert not node.attempt(check=True).get("failed")

@@ -1,0 +1,189 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Restores over existing files, with real restic: in place, and after an interrupted download."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.module_utils.data.undo_record import UndoRecord
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.module_utils.host import disk
+from ansible_collections.quorate.swarm.tests.unit import busy_tree
+from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
+from ansible_collections.quorate.swarm.tests.unit.busy_tree import record
+from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Link, actions, bind, files, volume, write
+
+FIRST, SECOND = "20260101T000000Z", "20260102T000000Z"
+GOOD = {"page": "good", "folder/same": "same", "shape": "file"}
+BAD = {"page": "bad and longer", "folder/same": "same", "shape/inner": "directory", "ransom": "note"}
+
+
+class Scene:
+    def __init__(self, node, repository, name):
+        self.node, self.repository, self.options = node, repository, {"cluster_id": name, "existing": "set_aside"}
+        self.tree, self.data, self.snapshot = node.data("media"), volume("media"), {}
+        node.options = repository.options
+        node.add_volume("media", GOOD)
+
+    def use_mount_point(self):
+        self.tree, self.data = self.node.srv, bind(self.node.srv)
+        self.node.mount(self.tree, GOOD)
+
+    def back_up(self, **more):
+        self.repository.restic("backup", self.tree.name, cwd=self.tree.parent)
+        newest = json.loads(self.repository.restic("snapshots", "--no-lock", "--json"))[-1]
+        self.snapshot = {
+            "snapshot": newest["id"],
+            "entry": self.tree.name,
+            "data": [{**self.data, "allocated": 8192, **more}],
+        }
+
+    def damage(self):
+        (self.tree / "shape").unlink()
+        write(self.tree, BAD)
+
+    def restore(self, **options):
+        return self.node.restore(self.snapshot, **{"in_place": True, "undo_id": FIRST, **self.options, **options})
+
+
+@pytest.fixture(name="repository", scope="module")
+def _repository(tmp_path_factory):
+    return Repository(tmp_path_factory.mktemp("restic"))
+
+
+@pytest.fixture(name="scene")
+def _scene(tmp_path, api, monkeypatch, run_module, repository):
+    return Scene(DataNode(tmp_path, api, monkeypatch, run_module), repository, tmp_path.name)
+
+
+def break_off(monkeypatch, verb, *, after):
+    """The next such command of restic loses its connection, before or after its work."""
+    real = ResticProgram.run_once
+
+    def run(restic, command, **options):
+        if command[0] != verb:
+            return real(restic, command, **options)
+        monkeypatch.setattr(ResticProgram, "run_once", real)
+        if after:
+            real(restic, command, **options)
+        raise CopyFailed(f"run restic {verb}", "dial tcp: connection refused", status=1)
+
+    monkeypatch.setattr(ResticProgram, "run_once", run)
+
+
+def test_a_full_disk_names_the_restore_in_place_which_can_be_undone(scene, monkeypatch):
+    (scene.tree / "large").write_bytes(os.urandom(9 << 20))  # restic cuts it into several blobs
+    os.link(scene.tree / "large", scene.tree / "second name")
+    write(scene.tree, {"link": Link("page"), "\udcff": "not UTF-8"})
+    good = record(scene.tree)
+    scene.back_up()
+    scene.damage()
+    with (scene.tree / "large").open("r+b") as file:
+        file.write(b"damage")
+    os.link(scene.tree / "page", scene.node.folder / "outside")
+    bad = record(scene.tree)
+    with monkeypatch.context() as patch:
+        patch.setattr(disk, "MARGIN", 1 << 60)
+        assert "set in_place=true" in scene.restore(in_place=False)["msg"]
+        assert actions(scene.restore(check=True)) == ["overwritten"] and record(scene.tree) == bad
+        assert scene.restore()["data"][0]["undo"] == FIRST
+    assert record(scene.tree) == good and (scene.node.folder / "outside").read_text() == BAD["page"]
+    assert actions(scene.restore(undo=FIRST, undo_id=SECOND)) == ["overwritten"]
+    assert record(scene.tree) == bad and set(scene.node.volumes) == {"media"}
+
+
+def test_excluded_paths_are_neither_stored_nor_deleted(scene):
+    scene.back_up(excludes=["*.tmp"])
+    write(scene.tree, {"new/a.tmp": "excluded", "new/b": "deleted"})
+    scene.restore()
+    assert files(scene.tree) == {**GOOD, "new/a.tmp": "excluded"}
+    stored = scene.repository.restic("ls", "--no-lock", "latest")
+    assert b"new/b" in stored and b"a.tmp" not in stored
+
+
+def test_nothing_is_overwritten_unless_it_is_stored(scene, monkeypatch):
+    scene.back_up()
+    scene.damage()
+    for state in ("downloaded", "saved", "moved"):
+        break_off(monkeypatch, "backup", after=False)
+        assert "connection refused" in scene.restore(state=state)["msg"] and files(scene.tree) == BAD
+
+
+def test_what_is_written_after_the_save_is_saved_too(scene):
+    scene.back_up()
+    scene.restore(state="saved")
+    scene.damage()
+    scene.restore(state="moved")
+    assert files(scene.tree) == GOOD
+    scene.restore(undo=FIRST, undo_id=SECOND)
+    assert files(scene.tree) == BAD
+
+
+def test_keys_and_unknown_ids_are_refused(scene):
+    scene.back_up()
+    assert "the repository has no such data" in scene.restore(undo=SECOND)["msg"]
+    write(scene.tree, {"swarm-node.key": "secret"})
+    assert "every node can read the repository" in scene.restore()["msg"]
+
+
+@pytest.mark.parametrize("is_mount_point", [False, True])
+@pytest.mark.parametrize("undo", ["", FIRST])
+def test_an_interruption_shows_no_partial_data_and_cannot_be_cancelled(scene, monkeypatch, is_mount_point, undo):
+    if is_mount_point:
+        scene.use_mount_point()
+    scene.back_up()
+    scene.damage()
+    break_off(monkeypatch, "restore", after=False)
+    assert scene.restore()["failed"] and not files(scene.tree)
+    assert "Finish the restore, or undo it" in scene.restore(state="reverted", data=[scene.data])["msg"]
+    assert "half replaced" in scene.restore(state="discarded", data=[scene.data])["msg"]
+    assert "restore in place is unfinished" in scene.restore(in_place=False)["msg"]
+    assert scene.restore(undo=undo, undo_id=SECOND)["data"][0]["undo"] == FIRST
+    assert files(scene.tree) == (BAD if undo else GOOD) and not scene.node.leftovers()
+
+
+@pytest.mark.parametrize("is_mount_point", [False, True])
+def test_a_rerun_finishes_after_a_kill_at_any_change(scene, is_mount_point):
+    if is_mount_point:
+        scene.use_mount_point()
+    scene.back_up()
+    for changes in itertools.count(0, int(os.environ.get("QUORATE_KILL_STEP", "5"))):
+        scene.damage()
+        scene.restore(state="saved", resume=True)
+        was_killed = scene.node.killed_after(changes, lambda: scene.restore(state="moved", resume=True))
+        if changes % 2:
+            assert actions(scene.restore(undo=FIRST, undo_id=SECOND, resume=True)) and files(scene.tree) == BAD
+        assert actions(scene.restore(undo_id=SECOND, resume=True)) == ["overwritten"]
+        scene.restore(state="cleaned")
+        assert files(scene.tree, everything=True) == GOOD and set(scene.node.volumes) == {"media"}
+        if not was_killed:
+            break
+
+
+@pytest.mark.parametrize("keep_going", [False, True])
+def test_an_interrupted_download_is_continued(scene, monkeypatch, keep_going):
+    monkeypatch.setattr(DataRepository, "repairs_files", True)  # an older restic writes the same files again
+    scene.back_up()
+    scene.damage()
+    break_off(monkeypatch, "restore", after=True)
+    assert "connection refused" in str(scene.restore(in_place=False, keep_going=keep_going))
+    (partial,) = scene.node.root.glob("volumes/quorate-swarm-restore-*/_data/download/_data")
+    (partial / "page").write_text("torn")
+    with (partial / "folder/same").open() as finished:
+        assert actions(scene.restore(in_place=False)) == ["replaced"] and files(scene.tree) == GOOD
+        assert os.fstat(finished.fileno()).st_nlink == 1
+
+
+def test_a_record_of_version_1_is_read(tmp_path):
+    shutil.copy(Path(busy_tree.__file__).with_name("fixtures") / "undo-1.json", tmp_path / "undo")
+    assert UndoRecord.read(tmp_path).id == FIRST

@@ -23,6 +23,7 @@ jobs:
           - copies
           - data-backup
           - data-restore
+          - data-size
           - data-move
           - ordinary
           - databases

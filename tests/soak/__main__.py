@@ -44,7 +44,7 @@ from quorate_lab.slots import borrowed_lab  # noqa: E402
 RUNTIME = ("galaxy.yml", "meta", "playbooks", "plugins", "roles")
 
 
-def install(commit: str, results: Path) -> Path:
+def install(commit: str, results: Path, *, is_incremental: bool = False) -> Path:
     """Copy the collection of *commit*, or of the working tree, below *results*. Returns a directory for its results."""
     results.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=results) as scratch:
@@ -56,6 +56,10 @@ def install(commit: str, results: Path) -> Path:
             command = ["tar", "--create", "--exclude=__pycache__", *RUNTIME]
         archive = subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.PIPE).stdout
         subprocess.run(["tar", "--extract"], cwd=copy, input=archive, check=True)
+        if is_incremental:
+            with (copy / "plugins/module_utils/operations/data/file_backup.py").open("r+") as source:
+                assert "SMALL_ENTRIES" in source.read()
+                source.write("SMALL_ENTRIES = 0\n")
         content = hashlib.sha256()
         for file in sorted(filter(Path.is_file, copy.rglob("*"))):
             content.update(bytes(file.relative_to(copy)) + file.read_bytes())
@@ -144,6 +148,7 @@ def main() -> int:
     parser.add_argument("--collection", default="", metavar="COMMIT", help="test this commit, not the working tree")
     parser.add_argument("--only", default="", metavar="EPISODES", help="skip the other episodes of each history")
     parser.add_argument("--results", type=Path, default=ROOT / "build/soak", help="directory for results and output")
+    parser.add_argument("--incremental", action="store_true", help="let backups take the tiny volumes for large ones")
     parser.add_argument("--repeat", action="store_true", help="also run the seeds that have passed")
     parser.add_argument("--list", action="store_true", help="only print the histories")
     options = parser.parse_args()
@@ -157,11 +162,12 @@ def main() -> int:
     if options.list:
         print("\n".join(map(str, histories)))
         return 0
-    directory = install(options.collection, options.results.resolve())
+    directory = install(options.collection, options.results.resolve(), is_incremental=options.incremental)
     print(f"Results: {directory}", flush=True)
     again = "".join(
         f" --{name} {vars(options)[name]}" for name in ("length", "collection", "only") if vars(options)[name]
     )
+    again += " --incremental" * options.incremental
     caches: SimpleQueue[Path] = SimpleQueue()
     for number in range(options.jobs):
         caches.put(directory / f"modules-{number}")

@@ -122,7 +122,7 @@ argument_specs:
         default: false
       restore_first:
         description:
-          - Services whose data is restored before other large data, as comma-separated C(service/NAME) or C(stack/NAME).
+          - Services whose data comes before other large data, as comma-separated C(service/NAME) or C(stack/NAME).
             By default, each host begins with its smallest service.
         type: list
         elements: str

@@ -27,6 +27,11 @@ _FASTEST = 2e9
 _SAMPLE_FILES, _SAMPLE_BYTES, _SAMPLE_SECONDS = 8, 4 << 20, 1
 
 
+def copied_bytes(status: os.stat_result) -> int:
+    """The space of an entry's copy. It lacks the holes, and what XFS has reserved beyond the end of a growing file."""
+    return min(status.st_blocks * 512, status.st_size + 4096)
+
+
 class Cost:
     """What some entries of a tree amount to.
 
@@ -53,7 +58,7 @@ class Cost:
             if status.st_ino in self._linked:
                 return
             self._linked.add(status.st_ino)
-        self.allocated += status.st_blocks * 512
+        self.allocated += copied_bytes(status)
         if is_file:
             heapq.heappush(self._largest, (status.st_blocks, path))
             if len(self._largest) > _SAMPLE_FILES:

@@ -16,7 +16,7 @@ from ...errors import CopyFailed
 from ...host.disk import require_room
 from .. import partial_trees, trees
 from ..entries import Cursor, Spool, StoredEntry, is_utf8, stamp, walk
-from ..local_copy import Cost
+from ..local_copy import Cost, copied_bytes
 from ..locations import Location
 from ..repository import Snapshot
 from .live_tree import LiveTree
@@ -145,7 +145,7 @@ class ChangesCopy:
                 self._copies.append(path)
                 first = self._copied_links.setdefault(stamp(status)[:2], path) if status.st_nlink > 1 else path
                 if first == path:
-                    allocated += status.st_blocks * 512
+                    allocated += copied_bytes(status)
                 else:
                     further_names[path] = first
         return further_names, allocated

@@ -35,6 +35,8 @@ from .download import Downloader, data_names
 
 #: Days for which the last backup's knowledge of unchanged files is used.
 _REREAD_DAYS = 30
+#: The directory of a workspace that receives the entries of a mount point.
+_GATHERED = "entries"
 
 
 def obstacle_of(download: Download) -> str:
@@ -92,12 +94,18 @@ class Overwrite:
         return UndoRecord.read(self._workspace).id
 
     @property
+    def _is_in_workspace(self) -> bool:
+        """The mark comes first. If a run was killed just after it, a deployment may have written to the data since."""
+        places = (self.staging.content, self._workspace / _GATHERED, *self._workspace.glob(f"{DOWNLOAD}/*"))
+        return self.staging.is_taken and any(map(os.path.lexists, places))
+
+    @property
     def reusable_bytes(self) -> int:
         """The space of the current data, unless that is in the workspace already."""
-        return 0 if self.staging.is_taken else partial_trees.measure(self._path, self._excludes).allocated
+        return 0 if self._is_in_workspace else partial_trees.measure(self._path, self._excludes).allocated
 
     def require_storable(self) -> None:
-        if self.staging.is_taken:
+        if self._is_in_workspace:
             return
         reason = PrivatePlaces(self._host.state.path, ()).reason(self._path) or stray_secret(
             self._path, timeout=self._host.params["transfer_timeout"], excluded=self._excludes
@@ -108,7 +116,7 @@ class Overwrite:
 
     def save(self) -> None:
         """Store the current data, which no container may use."""
-        if self.staging.is_taken:
+        if self._is_in_workspace:
             return
         location, digest = self.staging.location, self._digest()
         if UndoRecord.read(self._workspace).digest == digest:
@@ -158,7 +166,7 @@ class Overwrite:
                 return taken
         if self._workspace.parent != self._path:
             return self._path
-        gathered = self._workspace / "entries"
+        gathered = self._workspace / _GATHERED
         gathered.mkdir(exist_ok=True)
         for name in trees.entries_of(self._path):
             if not os.path.lexists(gathered / name):

@@ -187,3 +187,14 @@ def test_an_interrupted_download_is_continued(scene, monkeypatch, keep_going):
 def test_a_record_of_version_1_is_read(tmp_path):
     shutil.copy(Path(busy_tree.__file__).with_name("fixtures") / "undo-1.json", tmp_path / "undo")
     assert UndoRecord.read(tmp_path).id == FIRST
+
+
+def test_what_is_written_after_a_kill_just_before_the_overwrite_is_saved_too(scene):
+    scene.back_up()
+    scene.restore(state="saved")
+    (workspace,) = scene.node.leftovers()
+    (workspace / "_data/taken").touch()
+    scene.damage()
+    scene.restore(state="moved")
+    scene.restore(undo=FIRST, undo_id=SECOND)
+    assert files(scene.tree) == BAD

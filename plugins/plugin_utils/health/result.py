@@ -70,6 +70,7 @@ class LastVerification:
     time: str
     point: str  #: ID
     result: str  #: `checked`, `restored` or `failed`
+    is_only_read: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 
 
 @dataclasses.dataclass(frozen=True)

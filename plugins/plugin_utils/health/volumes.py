@@ -84,7 +84,7 @@ def _last_verification(selection: Selection, item: DataItem, backups: SwarmBacku
         if _continues(item, copy)
     }
     found = [
-        LastVerification(each.time, each.point, each.result)
+        LastVerification(each.time, each.point, each.result, each.is_only_read)
         for each in backups.verified
         if each.kind == item.data.kind
         and (

@@ -170,6 +170,10 @@ METHODS = {
     "data_small_files": "Files of 1 kB beside a busy SQLite database, with the method `pause` and no reflinks. Baseline: "
     "`restic backup` of the live volume, which pauses nothing.",
     "data_increment": "The database has grown by 1 %. Baseline: the first backup.",
+    "data_second_backup": "The module alone, on files of 20 KiB of which 1 % have changed, on an ext4 that is 70 % full. A busy "
+    "volume gets five files a second. Baselines: `restic backup`, the full copy, the volume's size, the damage.",
+    "data_large": "The same for a busy volume, with files of 1 MB and of 200 bytes. Baseline: a tenth of them.",
+    "data_late": "Until a small service of a lost swarm answers, beside a download of five minutes. Baseline: without it.",
     "data_growth": "Files of 1 kB. Baseline: a tenth of them.",
     "data_memory": "Peak of the module with 100,000 files, without restic. Baseline: a tenth of them.",
     "stack_planning": "Controller CPU time on simulated hosts, with jobs and broken services. Baseline: 30 services.",

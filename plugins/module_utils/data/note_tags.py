@@ -21,9 +21,9 @@ UNPRUNED_TAG = "quorate-swarm-unpruned-1"
 UNDO_TAG = "quorate-swarm-undo-1"
 
 
-def key_of(data: object) -> str:
-    """Identifies some data of this host in a tag."""
-    return hashlib.sha256(os.fsencode(f"{os.uname().nodename} {data}")).hexdigest()[:16]
+def key_of(data: object, node_id: str = "") -> str:
+    """Identifies some data of this host in a tag. Without a node ID, the host name counts."""
+    return hashlib.sha256(os.fsencode(f"{node_id or os.uname().nodename} {data}")).hexdigest()[:16]
 
 
 def store_note(restic: ResticProgram, tags: t.Iterable[str]) -> None:

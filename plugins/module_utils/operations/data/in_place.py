@@ -55,8 +55,14 @@ def undo_tags(params: t.Mapping[str, t.Any]) -> list[str]:
     return [UNDO_TAG, f"swarm={params['cluster_id']}", f"point={params['undo_id']}"]
 
 
-def undo_snapshots(repository: DataRepository, params: t.Mapping[str, t.Any]) -> list[Json]:
+def _place_key(host: Host, data: object) -> str:
+    """Several nodes can have the same host name."""
+    return key_of(data, host.engine.local_state().node_id)
+
+
+def undo_snapshots(host: Host, repository: DataRepository) -> list[Json]:
     """The option snapshots, with what the first restore in place since the option undo has stored of each destination."""
+    params = host.params
     stored = repository.snapshots_with(UNDO_TAG, f"swarm={params['cluster_id']}")
     described = [(dict(tag.partition("=")[::2] for tag in each["tags"]), each) for each in reversed(stored)]
     if not any(tags["point"] == params["undo"] for tags, dummy in described):
@@ -66,13 +72,15 @@ def undo_snapshots(repository: DataRepository, params: t.Mapping[str, t.Any]) ->
         )
     replaced: list[Json] = []
     for given in params["snapshots"]:
-        key = key_of(data_names(given))
+        key = _place_key(host, data_names(given))
         own = [(tags, each) for tags, each in described if tags.get("place") == key and tags["point"] >= params["undo"]]
         if not own:
-            cause = f"it has not overwritten {data_names(given)} on this host"
-            raise Refused(
-                f"undo the restore {params['undo']}", cause, "Name only the volumes that were restored in place"
+            cause = f"it has not overwritten {data_names(given)} on this node"
+            remedy = (
+                "Name only the volumes that were restored in place. If the node has joined anew since, restore the "
+                f"snapshot with the tags {UNDO_TAG},point={params['undo']} by hand, as docs/data_format.md describes"
             )
+            raise Refused(f"undo the restore {params['undo']}", cause, remedy)
         tags, snapshot = min(own, key=lambda pair: pair[0]["point"])
         data = [{**each, "allocated": int(tags["allocated"])} for each in given["data"]]
         entry = os.path.basename(snapshot["paths"][0])
@@ -95,8 +103,8 @@ class Overwrite:
 
     @property
     def _is_in_workspace(self) -> bool:
-        """The mark comes first. If a run was killed just after it, a deployment may have written to the data since."""
-        places = (self.staging.content, self._workspace / _GATHERED, *self._workspace.glob(f"{DOWNLOAD}/*"))
+        """The mark comes first. If a run was killed before the last rename, a deployment may have written data since."""
+        places = (self.staging.content, *self._workspace.glob(f"{DOWNLOAD}/*"))
         return self.staging.is_taken and any(map(os.path.lexists, places))
 
     @property
@@ -118,6 +126,7 @@ class Overwrite:
         """Store the current data, which no container may use."""
         if self._is_in_workspace:
             return
+        self._return_gathered()
         location, digest = self.staging.location, self._digest()
         if UndoRecord.read(self._workspace).digest == digest:
             return
@@ -127,11 +136,18 @@ class Overwrite:
         parents = Parents(self._volumes.root, self._path)
         parent = None if timestamps.distrust(self._path) else parents.usable(repository.snapshot_ids(), _REREAD_DAYS)
         tree = LiveTree(self._path, self._excludes, parents, parent, lambda *sizes: repository)
-        tree.store_everything(f"place={key_of(location)}", f"allocated={allocated}").require_whole()
+        tree.store_everything(f"place={_place_key(self._host, location)}", f"allocated={allocated}").require_whole()
         if self._digest() != digest:
             remedy = "Stop the program that writes to it, and run again"
             raise CopyFailed(f"store the current data of {location}", "it has changed meanwhile", remedy)
         UndoRecord(self._host.params["undo_id"], digest).write(self.staging.begin())
+
+    def _return_gathered(self) -> None:
+        """Complete a mount point that a killed run was emptying. An entry that was written since keeps its name."""
+        gathered = self._workspace / _GATHERED
+        if gathered.exists():
+            _merge(gathered, self._path)
+            trees.remove_tree(gathered)
 
     def _digest(self) -> str:
         """The root is left out, because the workspace may lie in it."""
@@ -169,6 +185,14 @@ class Overwrite:
         gathered = self._workspace / _GATHERED
         gathered.mkdir(exist_ok=True)
         for name in trees.entries_of(self._path):
-            if not os.path.lexists(gathered / name):
-                (self._path / name).rename(gathered / name)
+            (self._path / name).rename(gathered / name)
         return gathered
+
+
+def _merge(old: Path, new: Path) -> None:
+    """Move to a newer tree what it lacks, which includes the excluded paths that no snapshot has."""
+    if not os.path.lexists(new):
+        old.rename(new)
+    elif all(each.is_dir() and not each.is_symlink() for each in (old, new)):
+        for name in os.listdir(old):
+            _merge(old / name, new / name)

@@ -58,7 +58,7 @@ class _DataRestore:
         self._downloader = Downloader(host.params)
         snapshots = host.params["snapshots"]
         if host.params["undo"]:
-            snapshots = undo_snapshots(self._downloader.repository, host.params)
+            snapshots = undo_snapshots(host, self._downloader.repository)
         self._layout = Layout(self._volumes, snapshots)
         self._records = RestoreRecords(self._volumes.root)
         self._awaited = {each for each in self._layout.destinations if self._records.is_postponed(each.location.path)}

@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
 from ansible_collections.quorate.swarm.tests.unit.busy_tree import record
 from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Link, actions, bind, files, volume, write
 
-FIRST, SECOND = "20260101T000000Z", "20260102T000000Z"
+FIRST, SECOND, THIRD = "20260101T000000Z", "20260102T000000Z", "20260103T000000Z"
 GOOD = {"page": "good", "folder/same": "same", "shape": "file"}
 BAD = {"page": "bad and longer", "folder/same": "same", "shape/inner": "directory", "ransom": "note"}
 
@@ -198,3 +198,45 @@ def test_what_is_written_after_a_kill_just_before_the_overwrite_is_saved_too(sce
     scene.restore(state="moved")
     scene.restore(undo=FIRST, undo_id=SECOND)
     assert files(scene.tree) == BAD
+
+
+def test_what_is_written_to_a_half_emptied_mount_point_is_saved_too(scene):
+    scene.use_mount_point()
+    scene.back_up()
+    scene.restore(state="saved")
+    (workspace,) = scene.node.leftovers()
+    write(workspace, {"taken": "", "entries": {}})
+    for name in ("page", "folder"):
+        (scene.tree / name).rename(workspace / "entries" / name)
+    later = {"page": "written again", "folder/order": "new"}
+    write(scene.tree, later)
+    assert scene.restore(state="moved", undo_id=SECOND)["data"][0]["undo"] == SECOND
+    assert files(scene.tree) == GOOD
+    scene.restore(undo=SECOND, undo_id=THIRD)
+    assert files(scene.tree) == {**GOOD, **later}
+
+
+def test_an_undo_never_takes_the_data_of_another_node_with_the_same_host_name(scene):
+    swarm = scene.node.api.answers["/info"][1]["Swarm"]
+    scene.back_up()
+    for node_id in ("first", "second"):
+        swarm["NodeID"] = node_id
+        write(scene.tree, {"page": node_id})
+        scene.restore()
+    swarm["NodeID"] = "first"
+    scene.restore(undo=FIRST, undo_id=SECOND)
+    assert files(scene.tree)["page"] == "first"
+    swarm["NodeID"] = "third"
+    assert "it has not overwritten volume media on this node" in scene.restore(undo=FIRST, undo_id=SECOND)["msg"]
+
+
+def test_data_that_changes_while_it_is_saved_is_not_overwritten(scene, monkeypatch):
+    def store(*words, real=DataRepository.store_changes, **options):
+        snapshot = real(*words, **options)
+        write(scene.tree, {"order": "new"})
+        return snapshot
+
+    scene.back_up()
+    monkeypatch.setattr(DataRepository, "store_changes", store)
+    assert "it has changed meanwhile" in scene.restore()["msg"]
+    assert files(scene.tree) == {**GOOD, "order": "new"}

@@ -14,9 +14,16 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.data import local_copy, trees
-from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental import live_tree, timestamps
+from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental import (
+    changes_copy,
+    live_tree,
+    metadata,
+    timestamps,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental.parents import Parents
+from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
 from ansible_collections.quorate.swarm.plugins.module_utils.host import disk
 from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts as mount_table
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import file_backup, upload
@@ -57,6 +64,21 @@ def keep_busy(node, name="log"):
             file.write("more")
 
     node.after_pass = append
+
+
+def make_twins(*files):
+    """Files that differ only in content and inode. open() would ask for their times, after which Linux refines them."""
+    for dummy in range(1000):
+        for file in files:
+            file.parent.mkdir(exist_ok=True)
+            file.unlink(missing_ok=True)
+        handles = [os.open(file, os.O_CREAT | os.O_WRONLY) for file in files]
+        for handle in handles:
+            os.write(handle, os.urandom(8))
+            os.close(handle)
+        if len({(file.stat().st_mtime_ns, file.stat().st_ctime_ns) for file in files}) == 1:
+            return
+    pytest.fail("no two files got the same timestamps")
 
 
 def stamps(tree):
@@ -146,22 +168,43 @@ class TestHiddenChanges:
         node.after_pass()
         node.back_up()
 
+    def test_a_write_that_began_before_the_backup_among_too_many_to_leave_out(self, node, monkeypatch):
+        monkeypatch.setattr(live_tree, "_MOST_LEFT_OUT", 0)
+        self.test_a_write_that_began_before_the_backup(node, monkeypatch)
+
+    def test_such_a_write_that_ends_before_the_next_pass(self, node, monkeypatch):
+        def flush(path, real=trees.flush):
+            real(path)
+            if not node.passes:
+                scribble()
+
+        scribble = scribbler(node.tree / "map")
+        monkeypatch.setattr(trees, "flush", flush)
+        monkeypatch.setattr(live_tree, "_MOST_LEFT_OUT", 0)
+        node.after_pass = lambda: (scribble(), node.stay_quiet())
+        node.back_up()
+
+    def test_a_directory_that_changes_twice_in_the_same_tick_of_the_clock(self, node, monkeypatch):
+        for module in (changes_copy, metadata):
+            monkeypatch.setattr(module, "stamp", lambda status: (status.st_dev, status.st_ino, 0, status.st_size))
+        keep_busy(node, "old/new")
+        node.on_pause = lambda state: ((node.tree / "old").chmod(0o711), node.record())
+        node.back_up()
+
     def test_a_change_between_the_preparation_and_the_pause(self, node):
         keep_busy(node)
         node.on_pause = lambda state: ((node.tree / "old/photo").write_text("different" * 1000), node.record())
         node.back_up()
 
-    def test_directories_that_are_swapped_only_while_restic_reads(self, node):
+    @pytest.mark.parametrize("has_same_ctime", [False, True])
+    def test_directories_that_are_swapped_only_while_restic_reads(self, node, has_same_ctime):
         left, right = node.tree / "left", node.tree / "right"
-        for dummy in range(1000):
-            for each in (left, right):
-                shutil.rmtree(each, ignore_errors=True)
-                each.mkdir()
-            write(node.tree, {"left/twin": "1", "right/twin": "2"})
-            if len({(each / "twin").stat().st_ctime_ns for each in (left, right)}) == 1:
-                break
+        make_twins(left / "twin", right / "twin")
+        if not has_same_ctime:
+            time.sleep(0.02)
+            (left / "twin").chmod(0o600)
         node.before_pass = node.after_pass = lambda: swap(left, right)
-        node.back_up()
+        assert not node.back_up()["notes"]
 
     def test_a_changed_file_that_vanishes_during_the_check(self, node, monkeypatch):
         def walk(*words, real=live_tree.walk, **options):
@@ -182,7 +225,8 @@ class TestHiddenChanges:
     def test_a_stand_in_does_not_inherit_permissions(self, node):
         entries = [(1, 7, -1), (2, 7, 1234), (4, 5, -1), (16, 7, -1), (32, 5, -1)]  # linux/posix_acl_xattr.h
         acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *each) for each in entries)
-        os.setxattr(node.tree / "old", "system.posix_acl_default", acl)
+        for directory in (node.tree / "old", node.root / "volumes"):
+            os.setxattr(directory, "system.posix_acl_default", acl)
         keep_busy(node, "old/new")
         node.back_up()
 
@@ -214,6 +258,33 @@ class TestProof:
         node.after_pass = lambda: set_clock(monkeypatch)
         assert "the clock of this host was set" in node.back_up()["notes"][0]
 
+    def test_a_clock_that_is_set_between_two_passes(self, node, monkeypatch):
+        monkeypatch.setattr(file_backup, "_BEHIND_ENTRIES", 0)
+        node.after_pass = lambda: (write(node.tree / "new", "text"), set_clock(monkeypatch), node.stay_quiet())
+        node.back_up()
+        assert "--force" in node.passes[1]
+
+    @pytest.mark.parametrize("step", ["store_changes", "store_stand_ins"])
+    def test_a_snapshot_that_lacks_an_unreadable_file(self, node, monkeypatch, step):
+        real = getattr(DataRepository, step)
+
+        def store(repository, root, *words, **options):
+            with monkeypatch.context() as patch:
+                run = ResticProgram.run_once
+                patch.setattr(ResticProgram, "run_once", lambda *words, **more: run_without_log(run, *words, **more))
+                return real(repository, root, *words, **options)
+
+        monkeypatch.setattr(DataRepository, step, store)
+        if step == "store_stand_ins":
+            keep_busy(node)
+        node.back_up()
+
+
+def run_without_log(run, restic, command, **options):
+    """restic stores a snapshot without a file that it cannot read, and exits with 3."""
+    run(restic, [command[0], "--exclude=log", *command[1:]], **options)
+    raise failure("backup", 3, "read log: input/output error")
+
 
 def set_clock(monkeypatch):
     monkeypatch.setattr(time, "clock_gettime_ns", lambda clock, real=time.clock_gettime_ns: real(clock) + 10**10)
@@ -243,6 +314,13 @@ class TestDoubt:
         monkeypatch.setattr(mount_table, "mount_points", lambda: points)
         node.back_up()
         assert node.was_paused and not node.passes
+
+    def test_timestamps_of_whole_seconds_prove_nothing(self, node, monkeypatch):
+        """As on an ext4 with inodes of 128 bytes."""
+        real = Path.stat
+        coarse = os.stat_result(node.tree.stat(), {"st_ctime_ns": 1767225600 * 10**9})
+        monkeypatch.setattr(Path, "stat", lambda path, **more: coarse if path == node.tree else real(path, **more))
+        assert "whole seconds" in timestamps.distrust(node.tree)
 
     @pytest.mark.parametrize("method", ["pause", "live"])
     def test_content_that_the_repository_has_lost_is_stored_again(self, node, tmp_path, method):

@@ -92,6 +92,13 @@ def test_a_service_without_local_data_is_left_alone(store, declared):
     assert store.plan(**{declared: ("data*",)}).entries() == []
 
 
+def test_data_may_arrive_late_only_if_its_tasks_are_kept_from_starting(store):
+    for allow_empty in (False, True):  # that acts only in the last release, after all data has arrived
+        assert store.plan(allow_empty=allow_empty).guarded_mounts == {"data{{.Task.Slot}}": True}
+    for policy in ({"disposable": ("data*",)}, {"shared": ("data*",)}):
+        assert store.plan(**policy).guarded_mounts == {"data{{.Task.Slot}}": False}
+
+
 def test_a_fresh_host_does_not_inherit_the_data_with_the_node_id(store):
     plan = store.plan()
     store.write(plan.entries())

@@ -156,7 +156,9 @@ def plan(play: Play) -> BackupDataPlan:
     for point in (each for each in points if not each.is_empty):
         decided.managers[point.manager] = point.cluster_id
         decided.searches.update(point.selection.searches)
-        decided.lines += plan_lines(point)
+        if play.check:
+            decided.lines += plan_lines(point)
+        decided.lines += [f"WARNING: {each.limitation}" for each in point.images.images.values() if each.limitation]
     return decided
 
 

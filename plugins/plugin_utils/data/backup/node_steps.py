@@ -80,6 +80,7 @@ def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
 
 
 def plan_lines(point: NewPoint) -> t.Iterator[str]:
+    """For check mode. A real run lists the data once, in its report."""
     hosts = point.selection.swarm.hosts
     for node_id in point.busy_nodes:
         for group in point.selection.groups.get(node_id, []):
@@ -91,8 +92,6 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
         yield f"{host}: will look for {', '.join(paths)}, and back up what it finds"
     for image in point.images.images.values():
         yield f"{hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
-        if image.limitation:
-            yield f"WARNING: {image.limitation}"
 
 
 def copy_line(point: Point, copy: Copy, *, is_unpaused: bool = False) -> str:

@@ -38,6 +38,8 @@ _LOCK_WAIT = 300
 INCOMPLETE = 3
 #: Snapshot IDs for one command: 130 kB, which is half of the smallest limit for arguments (macOS).
 _IDS_AT_ONCE = 2000
+#: restic prints this before it reports a signal.
+_ERASE_LINE = "\x1b[2K"
 #: Names of variables whose values nobody may see, such as `AWS_SECRET_ACCESS_KEY`.
 _SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
 _ID = re.compile(r"[0-9a-f]{64}")
@@ -110,7 +112,7 @@ def masked(message: str, environment: t.Mapping[str, str]) -> str:
     for name, value in environment.items():
         if value and _SECRET.search(name):
             message = message.replace(value, "***")
-    return without_credentials(" ".join(message.split()))
+    return without_credentials(" ".join(message.replace(_ERASE_LINE, "").split()))
 
 
 def _timed_out(verb: str, status: int, text: str, cause: str) -> SwarmError:

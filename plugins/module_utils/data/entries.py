@@ -133,7 +133,7 @@ def read_snapshot(repository: DataRepository, snapshot: str, take: t.Callable[[S
     """Pass each entry of a snapshot with one tree to a function. Only the paths that pass is_utf8() are in order."""
 
     def parse(line: bytes) -> None:
-        node = json.loads(line)
+        node = json.loads(line.decode(errors="replace"))
         if "type" in node:  # the first line describes the snapshot
             path = node["path"][1:].partition("/")[2].encode()
             mtime, ctime = _nanoseconds(node["mtime"]), _nanoseconds(node["ctime"])
@@ -145,6 +145,11 @@ def read_snapshot(repository: DataRepository, snapshot: str, take: t.Callable[[S
 @functools.lru_cache(maxsize=64)
 def _nanoseconds(text: str) -> int:
     whole, fraction, zone = t.cast("re.Match[str]", _TIME.fullmatch(text)).groups()
+    return _seconds(whole, zone) * 10**9 + int(fraction.ljust(9, "0"))
+
+
+@functools.lru_cache(maxsize=1024)
+def _seconds(whole: str, zone: str) -> int:
     # restic replaces a year before 0 by 0, which Python lacks.
     moment = datetime.datetime.fromisoformat(max(whole, "0001-01-02T00:00:00") + zone.replace("Z", "+00:00"))
-    return int(moment.timestamp()) * 10**9 + int(fraction.ljust(9, "0"))
+    return int(moment.timestamp())

@@ -9,6 +9,7 @@ import contextlib
 import dataclasses
 import stat
 import typing as t
+from pathlib import Path
 
 from ...data import partial_trees, trees
 from ...data.docker_command import DockerCommand
@@ -23,14 +24,16 @@ from ...data.scripts import ENDING_TIME
 from ...data.streams import store_chunks
 from ...data.workspace import remove_leftovers
 from ...encoding import Json
+from ...engine.storage import paths_overlap
 from ...errors import CopyFailed, DaemonFailed, EngineError, Refused, SwarmError
+from ...host.background import in_background
 from ...host.critical import ended_with_controller
 from ...module import Host
 from ...moment import moment_text
 from ...parsing.excludes import Excludes
 from ...results.data_backup import DataBackupResult, StoredData, StoredImage
 from ...results.steps import steps_taken
-from .file_backup import SMALL_BYTES, FileBackup
+from .file_backup import SMALL_BYTES, FileBackup, StoredFiles
 from .pause import Pause
 from .upload import Item, Uploads, names_of
 
@@ -95,7 +98,7 @@ class DataBackup:
         small = [each for each in groups if each.method != "dump" and each.size <= SMALL_BYTES]
         large = [each for each in groups if each.method != "dump" and each.size > SMALL_BYTES]
         large.sort(key=lambda group: sum(item.allocated for item in group.items if not self._uploads.parent_of(item)))
-        self._store_groups(small)
+        self._store_small(small)
         if not self._host.check:
             for number, group in enumerate(dumps, 1):
                 with self._failure_noted():
@@ -110,6 +113,37 @@ class DataBackup:
         for group in groups:
             with self._failure_noted():
                 self._store_files(group.method, group.items)
+
+    def _store_small(self, groups: t.Sequence[_Group]) -> None:
+        """A small upload mostly waits for restic to start, so several overlap. The first shows what memory one takes."""
+        self._store_groups(groups[:1])
+        size = self._uploads.at_once
+        for start in range(1, len(groups), size):
+            self._store_together(groups[start : start + size])
+
+    def _store_together(self, groups: t.Sequence[_Group]) -> None:
+        """All pauses come first, so that no upload prolongs one."""
+        copied, others = [], []
+        seen: set[Path] = set()
+        with self._failure_noted(), _naming(
+            item for each in groups for item in each.items
+        ), contextlib.ExitStack() as cleanup:
+            for group in groups:
+                with self._failure_noted(), self._explained(group.items):
+                    backup = FileBackup(self._host, self._volumes, self._uploads, self._pause, group.items)
+                    paths = {item.location.path for item in group.items}
+                    # A workspace is named after its data, and may lie inside the data of another group.
+                    overlaps = any(paths_overlap(str(one), str(other)) for one in paths for other in seen)
+                    if backup.is_small and group.method == "pause" and not (self._host.check or overlaps):
+                        seen |= paths
+                        copied.append((group, backup.copy_small(cleanup)))
+                    else:
+                        others.append(group)
+            running = [(group, in_background(upload)) for group, upload in copied]
+            for group, future in running:
+                with self._failure_noted(), self._explained(group.items):
+                    self._record_files(group.method, future.result())
+        self._store_groups(others)
 
     def _share_of(self, dump: _Group, later: t.Sequence[_Group]) -> float:
         """The part of the remaining time that a dump gets. It may hang, so it leaves some to what follows."""
@@ -158,23 +192,32 @@ class DataBackup:
         return Item(location, measured.allocated, given["lineage"], given["chosen"], excludes)
 
     def _store_files(self, method: str, items: t.Sequence[Item]) -> None:
-        with _naming(items):
+        with self._explained(items):
             backup = FileBackup(self._host, self._volumes, self._uploads, self._pause, items)
             if self._host.check:
                 if method == "pause":
                     backup.predict()
                 return
-            try:
-                for stored in backup.store_consistent() if method == "pause" else backup.store_live():
-                    self._record([stored.item], method, stored.created, stored.snapshot, stored.entry)
-                    if stored.is_unpaused:
-                        self._result.unpaused.append(stored.item.location.data.source)
-            except CopyFailed as error:
-                if error.details.get("timed_out") and self._uploads.seconds_left <= 0:
-                    raise self._uploads.out_of_time(names_of(items)) from error
-                raise
+            self._record_files(method, backup.store_consistent() if method == "pause" else backup.store_live())
             if backup.fallback:
                 self._result.notes.append(f"All files of {names_of(items)} were copied. {backup.fallback}")
+
+    @contextlib.contextmanager
+    def _explained(self, items: t.Sequence[Item]) -> t.Iterator[None]:
+        """Let an error name the data, and the time limit if that has ended restic."""
+        try:
+            with _naming(items):
+                yield
+        except CopyFailed as error:
+            if error.details.get("timed_out") and self._uploads.seconds_left <= 0:
+                raise self._uploads.out_of_time(names_of(items)) from error
+            raise
+
+    def _record_files(self, method: str, files: t.Iterable[StoredFiles]) -> None:
+        for stored in files:
+            self._record([stored.item], method, stored.created, stored.snapshot, stored.entry)
+            if stored.is_unpaused:
+                self._result.unpaused.append(stored.item.location.data.source)
 
     def _store_dump_or_files(self, group: Json, items: t.Sequence[Item], *, share: float) -> None:
         try:

@@ -47,7 +47,10 @@ class StoredFiles:
     is_unpaused: bool = False  #: whether it proved to be consistent without a pause
 
 
-def is_small(items: t.Sequence[Item]) -> bool:
+Upload = t.Callable[[], t.List[StoredFiles]]
+
+
+def _are_small(items: t.Sequence[Item]) -> bool:
     if sum(item.allocated for item in items) > SMALL_BYTES:
         return False
     entries = (entry for item in items for entry in walk(item.location.path, item.excludes, is_live=True))
@@ -61,7 +64,7 @@ class FileBackup:
         self._host, self._steps, self._uploads, self._pause, self._items = host, host.steps, uploads, pause, items
         self._workspaces = {item.location.data: Workspace.for_backup(volumes, item.location) for item in items}
         self._names = names_of(items)
-        self._is_small = is_small(items) and all(room(each.disk) > SMALL_BYTES for each in self._workspaces.values())
+        self.is_small = _are_small(items) and all(room(each.disk) > SMALL_BYTES for each in self._workspaces.values())
         self._trees = {item.location.data: uploads.live_tree(item) for item in items if not self._why_in_full(item)}
         #: Why an incremental copy was given up.
         self.fallback = ""
@@ -69,7 +72,7 @@ class FileBackup:
     def _why_in_full(self, item: Item) -> str:
         if self._host.params["full_copy"]:
             return "full_copy is set"
-        return "it is small" if self._is_small else timestamps.distrust(item.location.path)
+        return "it is small" if self.is_small else timestamps.distrust(item.location.path)
 
     @property
     def _reason(self) -> str:
@@ -117,10 +120,21 @@ class FileBackup:
                     if may_repeat and self._is_far_behind(needs):
                         continue
                     self._require_feasible(needs, copies)
-                created = moment_text()
-                with self._steps.step("pause and copy"):
-                    self._pause.copy(copies, timeout=self._uploads.seconds(self._names))
-                return [self._store_copy(item, copy, created) for item, copy in zip(self._items, copies)]
+                upload = self._copy_during_pause(copies)
+                return upload()
+
+    def copy_small(self, cleanup: contextlib.ExitStack) -> Upload:
+        """Copy all items in full at one moment. The copies exist until the cleanup, and any thread may upload them."""
+        with self._steps.step("prepare the copy"):
+            copies = [self._local_copy(item, cleanup) for item in self._items]
+            self._require_feasible(list(map(Need.of, copies)), copies)
+        return self._copy_during_pause(copies)
+
+    def _copy_during_pause(self, copies: t.Sequence[FullCopy | ChangesCopy]) -> Upload:
+        created = moment_text()
+        with self._steps.step("pause and copy"):
+            self._pause.copy(copies, timeout=self._uploads.seconds(self._names))
+        return lambda: [self._store_copy(item, copy, created) for item, copy in zip(self._items, copies)]
 
     def _pass_and_check_idle(self) -> bool:
         """All checks follow all passes, so there was one moment at which every tree equalled its snapshot."""
@@ -153,7 +167,7 @@ class FileBackup:
     def _require_feasible(self, needs: t.Sequence[Need], copies: t.Sequence[FullCopy | ChangesCopy]) -> None:
         forecast = Forecast(needs, self._reason)
         forecast.require_room()
-        if not self._is_small and self._would_pause():
+        if not self.is_small and self._would_pause():
             forecast.rehearse(copies, self._host.params["pause_limit"])
         forecast.flush()
 
@@ -193,7 +207,7 @@ class FileBackup:
         forecast = Forecast(needs, self._reason)
         if forecast.entries:
             forecast.require_room()
-            if not self._is_small and self._would_pause():
+            if not self.is_small and self._would_pause():
                 forecast.require_time(self._host.params["pause_limit"])
 
 

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import dataclasses
 import math
+import re
+import resource
 import time
 import typing as t
 from pathlib import Path
@@ -24,6 +26,7 @@ from ...parsing.excludes import Excludes
 _RESERVE = 60
 #: Bytes from which an upload is announced in the repository, so that no prune removes its progress.
 _LARGE = 64 << 20
+_MOST_AT_ONCE = 4
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,6 +62,16 @@ class Uploads:
         self._repository.require_program()
         if not check:
             self._snapshots = self.repository("the data of this node").snapshot_ids()
+
+    @property
+    def at_once(self) -> int:
+        """How many small uploads may overlap. Each restic has its own bandwidth limit, and its own index in memory."""
+        if self._params["limit_upload"]:
+            return 1
+        largest_child = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss  # in KiB, like /proc/meminfo
+        available = re.search(r"MemAvailable:\s*(\d+)", Path("/proc/meminfo").read_text(encoding="ascii"))
+        fitting = int(available[1]) // 2 // max(1, largest_child) if available else 1
+        return max(1, min(_MOST_AT_ONCE, fitting))
 
     @property
     def seconds_left(self) -> float:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import threading
 from unittest import mock
 
 import pytest
@@ -93,6 +94,35 @@ def test_small_data_and_dumps_go_before_large_data(back_up, node, monkeypatch):
         node.volume(name, file="x" * size)
     result = back_up(group("largest"), group("large"), dump_group(node, "db", "echo rows"), group("small"))
     assert list(stored(result)) == ["small", "db", "large", "largest"]
+
+
+@pytest.mark.parametrize(("limit", "at_once"), [(0, 2), (100_000, 1)])
+def test_small_uploads_overlap_each_other_but_no_pause(back_up, node, repository, monkeypatch, limit, at_once):
+    together, running, seen = threading.Barrier(at_once, timeout=60), [], []
+
+    def store(target, path, real=upload.DataRepository.store_tree):
+        running.append(path)
+        seen.append(len(running))
+        if (path / "name").read_text() != "a":  # the first goes alone
+            together.wait()
+        try:
+            if (path / "name").read_text() == "b":
+                raise OSError("unreadable")
+            return real(target, path)
+        finally:
+            running.remove(path)
+
+    monkeypatch.setattr(upload, "_MOST_AT_ONCE", 2)
+    monkeypatch.setattr(upload.DataRepository, "store_tree", store)
+    node.on_pause = lambda state: running and pytest.fail("an upload runs during a pause")
+    for name in "abcde":
+        (node.volume(name) / "name").write_text(name)
+        node.container(name, name)
+    result = back_up(*map(group, "abcde"), limit_upload=limit)
+    assert max(seen) == at_once and set(node.volumes) == set("abcde")
+    assert "back up volume b: unreadable" in result["msg"] and list(stored(result)) == list("acde")
+    for name, each in stored(result).items():
+        assert repository.restic("dump", each["snapshot"], "/data/name").decode() == name
 
 
 def test_a_dump_of_which_restic_stores_less_fails(back_up, node, repository):

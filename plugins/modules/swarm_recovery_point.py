@@ -146,6 +146,12 @@ damage: {description: "Known damage of the repository, and its repair.", returne
 notes: {description: Warnings on points that could not be read., returned: with V(prepare), type: list, elements: str}
 removed: {description: IDs of the points that were removed., returned: with V(store) and V(remove), type: list, elements: str}
 last_copies: {description: The removed data of which no other point has a copy., returned: with V(remove), type: list, elements: str}
+undo:
+  description: The IDs of the data that restores in place have stored, before the removal.
+  returned: with V(remove)
+  type: list
+  elements: str
+  version_added: 1.2.0
 retention_lines: {description: What else retention has removed or kept., returned: with V(store), type: list, elements: str}
 retention_problem: {description: Why retention failed. Empty if it did not., returned: with V(store), type: str}
 is_retention_postponed: {description: Whether it failed only because the repository was locked., returned: with V(store), type: bool}

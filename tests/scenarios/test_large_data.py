@@ -71,9 +71,18 @@ def test_an_interrupted_restore_in_place_is_finished_and_then_undone(lab, playbo
     assert "can only be finished or undone" in failure_of(cancelled)
     report = playbook(lab, "restore_data", site, request).stdout
     assert sees_its_data(lab, "media")
+    undo = shlex.split(re.search(r"-e restore_data=\S+ -e restore_data_undo=\w+", report)[0])
+    with wrapped(programs_of(m1), "restic", '[ "$1" != restore ] || exit 1'):
+        assert playbook(lab, "restore_data", site, undo, check_rc=False).rc
+    assert "gives up an unfinished undo" in playbook(lab, "restore_data", site, [*request, "--check"]).stdout
+    health = playbook(lab, "health", check_rc=False).stdout
     playbook(
-        lab, "restore_data", site, shlex.split(re.search(r"-e restore_data=\S+ -e restore_data_undo=\w+", report)[0])
+        lab, "restore_data", site, shlex.split(re.search(r"run it again: .*?(-e restore_data=.*?)\. Or", health)[1])
     )
+    identifier = undo[-1].partition("=")[2]
+    assert re.search(f"is kept too: .*{identifier}", playbook(lab, "remove_points", site).stdout)
+    removal = playbook(lab, "remove_points", site, typed(remove_points_ids=identifier), check_rc=False)
+    assert removal.needs_confirmation and f"from before the restore in place {identifier}" in removal.stdout
     assert m1.docker("exec", container_of(lab, "media"), "head", "-n1", "/data/large") == "damage"
     assert sorted(m1.docker("volume", "ls", "--quiet").split()) == ["agent", "media"]
 

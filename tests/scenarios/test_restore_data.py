@@ -19,7 +19,7 @@ TASKS = 9
 CONFIRMED = "restore_data_confirmed=true"
 STEPS = (
     "Stop the services that use the data",
-    "Set the current data aside, and move the restored data into place",
+    "Put the restored data in place",
     "Start the services on the nodes with their data",
 )
 

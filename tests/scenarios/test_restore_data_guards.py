@@ -14,7 +14,7 @@ from helpers.markers import Site
 
 CONFIRMED = "restore_data_confirmed=true"
 STOP = "Stop the services that use the data"
-MOVE = "Set the current data aside, and move the restored data into place"
+MOVE = "Put the restored data in place"
 
 
 @pytest.fixture(scope="module")

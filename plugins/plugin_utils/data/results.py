@@ -50,6 +50,7 @@ class RemovedPoints:
     points: list[ListedPoint]  #: all points before the removal, newest first
     changed: bool = True
     lines: list[str] = dataclasses.field(default_factory=list)  #: why their space is not free yet
+    undo: list[str] = dataclasses.field(default_factory=list)  #: the IDs of the data that restores in place have stored
 
 
 @dataclasses.dataclass(frozen=True)

@@ -50,17 +50,25 @@ def plan(play: Play) -> Plan:
     warnings = [f"WARNING: {problem}" for problem in (*repository.problems, repository.damage) if problem]
     if not ids:
         lines = [*point_lines(repository.name, repository.points), *warnings]
+        if preview.undo:
+            lines.append(f"The data from before these restores in place is kept too: {', '.join(preview.undo)}")
         if repository.points:
             lines.append("To see the plan for removing some, add -e remove_points_ids=ID,ID")
         return Plan(lines=lines, stats=_stats([], repository.points))
     doomed = [point for point in preview.points if point.id in preview.removed]
     lines = [f"Will remove recovery point {point} of swarm {point.cluster_id}" for point in doomed]
     lines += [f"Will remove the data of {each}, which has no manifest" for each in _without_manifest(preview)]
+    undos = [each for each in preview.removed if each in preview.undo]
+    lines += [f"WARNING: will remove the data from before the restore in place {each}" for each in undos]
     lines += [*_absent(ids, preview), *warnings]
     lines += [f"WARNING: {sentence}" for sentence in preview.last_copies]
     restorable = {point.cluster_id for point in _remaining(repository, preview) if point.state == "complete"}
     for cluster_id in sorted({point.cluster_id for point in doomed if point.is_complete} - restorable):
         lines.append(f"WARNING: swarm {cluster_id} will have no complete recovery point")
+    if undos and not doomed:
+        return Plan(
+            lines=lines, intent=f"That data will be deleted from {repository.name}, so no undo can get it back."
+        )
     if not doomed:
         return Plan(lines=lines, intent=f"Only unused data will be deleted from {repository.name}.")
     count = counted(len(doomed), "recovery point")
@@ -88,7 +96,7 @@ def _absent(ids: t.Sequence[str], preview: RemovedPoints) -> list[str]:
 
 
 def _without_manifest(preview: RemovedPoints) -> list[str]:
-    listed = {point.id for point in preview.points}
+    listed = {point.id for point in preview.points}.union(preview.undo)
     return [identifier for identifier in preview.removed if identifier not in listed]
 
 

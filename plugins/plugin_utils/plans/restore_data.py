@@ -42,7 +42,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_re
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps, Target
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import parse_undo, undo_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import (
+    abandoned_undos,
+    in_place_request,
+    parse_undo,
+    undo_lines,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.unfinished_restore import (
     UnfinishedRestores,
     places_to_search,
@@ -180,7 +185,9 @@ def plan(play: Play) -> RestoreDataPlan:
     live = LiveRestore(swarm, point, selected, succession, named=named, rerun=play.shared.swarm_rerun_jobs)
     targets = choice.resolved(live.targets, ATTEMPTED)
     _refuse_dumps_of_subpaths(swarm, point, targets)
-    kept = KeptChoice(point, [each.copy for each in targets], play.shared.swarm_recovery_point)
+    undo = parse_undo(options.undo)
+    in_place = in_place_request((each.text for each in named), undo) if options.in_place or undo else None
+    kept = KeptChoice(point, [each.copy for each in targets], play.shared.swarm_recovery_point, in_place)
     by_id = {each.facts.id: each for each in swarm.services.values()}
     steps = [dataclasses.replace(each, choice=kept.of(by_id[each.id])) for each in live.services if targets]
     alone.add(of_images, {each.id for each in steps})
@@ -191,9 +198,9 @@ def plan(play: Play) -> RestoreDataPlan:
     identifier = kept.point_id(stopped.values())
     if targets:
         _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), identifier, targets)
-    undo = parse_undo(options.undo)
     lines = [] if undo else point_lines(play, chosen, [each.copy for each in targets])
-    if any(kept_points([each], play.shared.swarm_recovery_point) for each in stopped.values()):
+    reminders += abandoned_undos((each.spec for each in stopped.values()), undo)
+    if not undo and any(kept_points([each], play.shared.swarm_recovery_point) for each in stopped.values()):
         lines.append("The unfinished restore keeps its copies. For others, add -e swarm_data_points=service/NAME=ID")
     lines += [
         *succession.left_out(point, omitted),
@@ -211,7 +218,7 @@ def plan(play: Play) -> RestoreDataPlan:
         own.origins = dict.fromkeys(own.origins, f"as it was before the restore {undo}")
     return RestoreDataPlan(
         steps=by_host,
-        in_place=options.in_place or bool(undo),
+        in_place=bool(in_place),
         undo_id=point_id(moment_text(play.now)),
         undo=undo,
         point=identifier,
@@ -310,8 +317,10 @@ def saved(play: Play) -> Plan:
     return Plan(lines=_undo_lines(play.outcomes("saved", DataRestoreResult)))
 
 
-def _undo_lines(outcomes: t.Mapping[str, Outcome[DataRestoreResult]]) -> list[str]:
-    return undo_lines(data for outcome in outcomes.values() if outcome.value for data in outcome.value.data)
+def _undo_lines(outcomes: t.Mapping[str, Outcome[DataRestoreResult]], applied: str = "") -> list[str]:
+    """The undo of an interrupted restore stores nothing new, so the ID that it has `applied` is not offered again."""
+    data = (each for outcome in outcomes.values() if outcome.value for each in outcome.value.data)
+    return undo_lines(each for each in data if each.undo != applied)
 
 
 def _last_move(play: Play) -> str:
@@ -390,7 +399,10 @@ def report(play: Play) -> Plan:
         has_path = any(name.startswith("/") for names in set_aside.values() for name in names)
         how = "delete that directory or volume" if planned.network or has_path else "docker volume rm NAME, on its node"
         summary.lines.append(f"Remove the previous data when you no longer need it: {how}")
-    summary.lines += [*_undo_lines(play.outcomes(_last_move(play), DataRestoreResult)), *planned.reminders]
+    summary.lines += [
+        *_undo_lines(play.outcomes(_last_move(play), DataRestoreResult), planned.undo),
+        *planned.reminders,
+    ]
     summary.stats = RestoreDataStats(not summary.failures, planned.point, services, set_aside)
     return summary
 

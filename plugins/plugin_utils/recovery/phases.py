@@ -103,7 +103,10 @@ def rejoin_phases(play: Play) -> list[Phase]:
     if workers := play.outcome("workers", WorkersPlan).value:
         if workers.wait_began is not None:
             phases.append(Phase("wait for nodes to reconnect", workers.wait_began, is_idle=not workers.has_waited))
-        phases.append(Phase("join workers", workers.decided_at, is_idle=not workers.joining))
+        if play.has_result("late_outcome") and play.outcome("late_outcome", object).succeeded:
+            phases.append(Phase("join workers, and restore large data", workers.decided_at))
+        else:
+            phases.append(Phase("join workers", workers.decided_at, is_idle=not workers.joining))
     if not play.outcome("unparked", object).skipped and (began := decided_at(play, "hosts")) is not None:
         phases.append(Phase("start tasks on their data", began))
     return phases

@@ -54,7 +54,7 @@
 - name: Replace the data
   when: not ansible_check_mode
   block:
-    - name: Download the data while the services still run
+    - name: Download the data, or prepare to overwrite it
       quorate.swarm.swarm_data_restore: *data
       register: __restore_data_downloaded
       ignore_unreachable: true
@@ -96,7 +96,7 @@
       ansible.builtin.include_tasks: save.yml
       when: __restore_data_plan.in_place
 
-    - name: Set the current data aside, and move the restored data into place
+    - name: Put the restored data in place
       quorate.swarm.swarm_data_restore: &move
         state: moved
         snapshots: "{{ __restore_data_plan.steps[inventory_hostname].snapshots }}"

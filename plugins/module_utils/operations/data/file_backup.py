@@ -140,6 +140,7 @@ class FileBackup:
         """All checks follow all passes, so there was one moment at which every tree equalled its snapshot."""
         for data, tree in self._trees.items():
             with self._steps.step(f"store {data} while it is in use"):
+                progress.publish(f"looking for changes in {data}")
                 tree.store_settled()
         return len(self._trees) == len(self._items) and all(tree.check_unchanged() for tree in self._trees.values())
 

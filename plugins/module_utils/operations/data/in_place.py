@@ -78,7 +78,8 @@ def undo_snapshots(host: Host, repository: DataRepository) -> list[Json]:
             cause = f"it has not overwritten {data_names(given)} on this node"
             remedy = (
                 "Name only the volumes that were restored in place. If the node has joined anew since, restore the "
-                f"snapshot with the tags {UNDO_TAG},point={params['undo']} by hand, as docs/data_format.md describes"
+                f"snapshot that has the tags {UNDO_TAG},point={params['undo']} AND a tag place= by hand, as "
+                "docs/data_format.md describes. Those without place= are incomplete"
             )
             raise Refused(f"undo the restore {params['undo']}", cause, remedy)
         tags, snapshot = min(own, key=lambda pair: pair[0]["point"])

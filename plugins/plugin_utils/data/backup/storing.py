@@ -81,7 +81,7 @@ def store(
     if any(each.run == point.id for each in inventory.notes.unfinished):
         with contextlib.suppress(SwarmError):  # locked or append-only, which costs at most ten minutes of the upload
             catalog.index_uploads()
-    if undo := sorted({each.run for each in inventory.notes.undo if each.cluster_id == point.cluster_id}):
+    if undo := inventory.notes.undo_ids([point.cluster_id]):
         lines.append(
             f"Kept the data from before the restores in place {', '.join(undo)}. quorate.swarm.remove_points removes it"
         )

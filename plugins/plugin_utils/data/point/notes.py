@@ -55,3 +55,7 @@ class Notes:
                 notes.finished += begun.pop(upload, ())
         notes.unfinished = [note for own in begun.values() for note in own]
         return notes
+
+    def undo_ids(self, cluster_ids: t.Collection[str]) -> list[str]:
+        """Those of these swarms or, if none is given, of all."""
+        return sorted({each.run for each in self.undo if not cluster_ids or each.cluster_id in cluster_ids})

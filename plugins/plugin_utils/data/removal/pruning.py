@@ -149,7 +149,7 @@ def remove_points(
     listed = [each for each in catalog.listed() if not cluster_ids or each.cluster_id in cluster_ids]
     wanted = list(dict.fromkeys(each.strip().upper() for each in ids))
     if not wanted:
-        return RemovedPoints([], [], listed, changed=False)
+        return RemovedPoints([], [], listed, changed=False, undo=catalog.inventory("").notes.undo_ids(cluster_ids))
     attempted = f"remove the recovery points {', '.join(wanted)}"
     if malformed := [each for each in wanted if not created_of(each)]:
         remedy = f"Use the IDs of the points: {points.listing(listed) or 'there are none'}"
@@ -173,7 +173,9 @@ def remove_points(
         catalog.forget_notes(notes, wait=True)
         lines = reclaiming.reclaim_now(catalog, inventory.notes, wanted, moment_text())
         DamageCheck(catalog.repository).recheck()
-    return RemovedPoints(removed, last_copies, listed, changed=bool(removed), lines=lines)
+    return RemovedPoints(
+        removed, last_copies, listed, changed=bool(removed), lines=lines, undo=inventory.notes.undo_ids(swarms)
+    )
 
 
 def _last_copies(catalog: Catalog, inventory: Inventory, ids: t.Container[str]) -> t.Iterator[str]:

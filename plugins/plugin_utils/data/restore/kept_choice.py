@@ -24,9 +24,10 @@ IMAGE_ONLY: Json = {"request": "image", "points": {}}
 
 
 class KeptChoice:
-    """The copies of one run. `wanted` is swarm_recovery_point."""
+    """The copies of one run. `wanted` is swarm_recovery_point, and `in_place` is a result of in_place_request()."""
 
-    def __init__(self, point: Point, copies: t.Sequence[Copy], wanted: t.Any) -> None:
+    def __init__(self, point: Point, copies: t.Sequence[Copy], wanted: t.Any, in_place: Json | None = None) -> None:
+        self._in_place = {"in_place": in_place} if in_place else {}
         self._request = request_of(wanted)
         self._newest = max((copy.point or point.id for copy in copies), default=point.id)
         self._points: dict[str, dict[str, str]] = {}  #: by service and lineage
@@ -36,7 +37,7 @@ class KeptChoice:
 
     def of(self, service: Service) -> Json:
         """For its label."""
-        return {"request": self._request, "points": self._points.get(service.name, {})}
+        return {"request": self._request, "points": self._points.get(service.name, {}), **self._in_place}
 
     def point_id(self, stopped: t.Iterable[Service]) -> str:
         """The point by which the restore of these services is known: that of its newest copy, or of the run it continues."""

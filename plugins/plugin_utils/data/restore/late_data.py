@@ -91,7 +91,8 @@ class LateData:
                 late.lines.append(f"{host}: the swarm will not wait for {'; then '.join(labels)}")
             for snapshot in (each for each in wanted if each not in may_wait and _size([each]) > SMALL):
                 late.lines.append(
-                    f"{host}: {_label([snapshot])} comes first, because parking does not hold back all tasks that mount it"
+                    f"{host}: {_label([snapshot])} comes first, because not all its users can be made to wait for it, "
+                    "such as a job, a global or stopped service, or one that mounts it under another name"
                 )
         return late
 

@@ -1,17 +1,19 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tell the user how to undo a restore in place. Pure."""
+"""Tell the user how to finish or undo a restore in place. Pure."""
 
 from __future__ import annotations
 
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import RestoredData, StagedData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import recorded_choice
 
 
 def parse_undo(given: str) -> str:
@@ -29,12 +31,35 @@ def undo_lines(data: t.Iterable[RestoredData | StagedData]) -> list[str]:
     if not stored:
         return []
     names = sorted({f"volume/{each.source}" if each.kind == "volume" else each.source for each in stored})
-    options = shlex.join(
-        [
-            "-e",
-            f"restore_data={shlex.quote(','.join(names))}",
-            "-e",
-            f"restore_data_undo={min(each.undo for each in stored)}",
-        ]
-    )
+    options = _options(in_place_request(names, min(each.undo for each in stored)))
     return [f"The previous data is in the repository. To get it back, run quorate.swarm.restore_data {options}"]
+
+
+def in_place_request(data: t.Iterable[str], undo: str) -> Json:
+    """What the label of a stopped service keeps of restore_data and restore_data_undo."""
+    return {"data": list(data), "undo": undo}
+
+
+def _recorded_request(spec: Json) -> Json:
+    request = recorded_choice(spec).get("in_place")
+    return request if isinstance(request, dict) and isinstance(request.get("data"), list) else {}
+
+
+def options_to_finish(spec: Json) -> str:
+    """The options of the restore in place or the undo that has stopped a service; empty if none has."""
+    request = _recorded_request(spec)
+    return _options(request) if request else ""
+
+
+def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
+    """Warnings for a run that takes over these services from another undo."""
+    others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
+    return [
+        f"WARNING: this run gives up an unfinished undo. For the data of that undo, run quorate.swarm.restore_data {options}"
+        for options in sorted(others)
+    ]
+
+
+def _options(request: Json) -> str:
+    mode = f"restore_data_undo={request['undo']}" if request.get("undo") else "restore_data_in_place=true"
+    return shlex.join(["-e", f"restore_data={shlex.quote(','.join(map(str, request['data'])))}", "-e", mode])

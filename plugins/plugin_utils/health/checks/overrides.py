@@ -38,6 +38,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.unstarted_label import UNSTARTED
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import send_back_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import IMAGE_ONLY, recorded_choice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import options_to_finish
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, module_command
 
@@ -111,10 +112,13 @@ def _placing(spec: Json) -> tuple[str, str]:
 def _restoring(spec: Json) -> tuple[str, str]:
     what = "restore_data has stopped the service and has not finished, so its data may be half restored"
     kind = "image" if recorded_choice(spec) == IMAGE_ONLY else "service"
-    options = f"-e restore_data={kind}/{spec['Name']} -e swarm_recovery_point={shlex.quote(restored_point(spec))}"
+    in_place = options_to_finish(spec)
+    options = in_place or f"-e restore_data={kind}/{spec['Name']}"
+    options += f" -e swarm_recovery_point={shlex.quote(restored_point(spec))}"
+    cancel = "Or, unless overwriting has begun, cancel it" if in_place else "Or cancel it"
     return what, (
         f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}. "
-        "Or cancel it: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
+        f"{cancel}: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
     )
 
 

@@ -193,21 +193,24 @@ def test_the_pause_limit(site: Site, good: Point) -> None:
     assert run.stats["quorate_backup_data"]["swarms"][0]["paused"] >= 3
 
 
-def test_retention_frees_the_data_of_removed_points(site: Site) -> None:
+def test_retention_frees_the_data_of_removed_points(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
+    site = Site(lab, playbook, Repository(str(tmp_path / "data")))
+
     def stored_bytes() -> int:
         files = (path for path in Path(site.repository.location).rglob("*") if path.is_file())
         return sum(path.stat().st_size for path in files if path.name != "reserve")
 
     large = files_of(site.lab.host("m1"), "files") / "large"
-    large.write_bytes(os.urandom(16 * MIB))
+    size = 70 * MIB  # after a smaller change, the prune would wait for a week
+    large.write_bytes(os.urandom(size))
     old = site.good_point()
-    assert stored_bytes() > 16 * MIB
-    large.unlink()
+    assert stored_bytes() > size
+    large.write_bytes(os.urandom(size))
     new = site.good_point()
+    large.unlink()
     assert new.id > old.id
-    stored = [each for each in site.repository.snapshots("volumes") if "quorate-swarm-unpruned-1" not in each["tags"]]
-    assert set(map(point_of, stored)) == {new.id}
-    assert stored_bytes() < 3 * MIB
+    assert set(map(point_of, site.repository.snapshots("volumes"))) == {new.id}
+    assert stored_bytes() < size + 3 * MIB
     site.repository.restic("volumes", "check", "--read-data")
 
 

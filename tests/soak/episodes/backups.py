@@ -16,7 +16,7 @@ from soak.episodes.operator import (
 )
 from soak.episodes.registry import choose, episode, has_plain_volume, is_writer
 from soak.records import SUFFIX, Record, copies_in
-from soak.services import Kind
+from soak.services import BACKUP, Kind
 from soak.session import DEPLOYMENT, FULL, JOBS, KILLED, OVERLAP, SLOW, Request, Session
 from soak.world import within
 
@@ -119,8 +119,12 @@ def ordinary_days(session: Session) -> None:
 
 @episode(needs=lambda service: is_writer(service) and service.data[0].kind == Kind.BIND)
 def default_selection(session: Session) -> None:
-    """The operator selects `all`, and does not think of bind mounts."""
-    run = session.operate(Request("backup_data", {"swarm_data_bind_mounts": None}))
+    """The operator selects `all`, and does not think of bind mounts. A dump that is then left out must fail the run."""
+    dumped = (each for each in session.world.services.values() if each.has_dump and BACKUP not in each.labels)
+    undumped = [each.name for each in dumped if all(mount.kind == Kind.BIND for mount in each.data)]
+    run = session.operate(Request("backup_data", {"swarm_data_bind_mounts": None}, must_succeed=not undumped))
+    session.report(promises.no_false_alarm(run, undumped) if undumped else ())
+    session.require(run.status != 0 or not undumped, "a missing dump fails the backup")
     stored = {(copy.last.service, copy.last.target) for copy in session.points[-1].copies}
     writers = filter(is_writer, session.world.services.values())
     omitted = [mount.source for each in writers for mount in each.data if (each.name, mount.target) not in stored]

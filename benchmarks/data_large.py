@@ -12,9 +12,14 @@ DEFAULT_ROUNDS = 1
 TENTH, WHOLE = "a tenth", "the whole"
 
 
+def volume_of(bench: Bench, files: int, size: int) -> LargeVolume:
+    return bench.lab(f"{files} files of {size} bytes", lambda lab: LargeVolume(lab, files, size))
+
+
 def second_backup(bench: Bench, files: int, size: int) -> Cost:
-    volume = bench.lab(f"{files} files of {size} bytes", lambda lab: LargeVolume(lab, files, size))
+    volume = volume_of(bench, files, size)
     command = volume.backup()
+    volume.change_one_percent()
     with volume.busy():
         cost = volume.cost(command)
     print(f"  {files} files of {size} bytes: {cost}", flush=True)
@@ -24,7 +29,10 @@ def second_backup(bench: Bench, files: int, size: int) -> Cost:
 def measure(bench: Bench) -> list[Series]:
     found = []
     for case, files, size in (("bytes", bench.megabytes, MEGABYTE), ("files", bench.files, 200)):
-        costs = {TENTH: second_backup(bench, files, size), WHOLE: second_backup(bench, 10 * files, size)}
+        costs = {TENTH: second_backup(bench, files, size)}
+        if case == "bytes":
+            found.append(volume_of(bench, files, size).restore_in_place("in place, written"))
+        costs[WHOLE] = second_backup(bench, 10 * files, size)
         seconds, memory, pause = (
             {name: [getattr(cost, field)] for name, cost in costs.items()} for field in ("seconds", "memory", "pause")
         )

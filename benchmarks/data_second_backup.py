@@ -8,24 +8,31 @@ from __future__ import annotations
 import functools
 
 from common import Bench, Series
-from large_volume import RESTIC, VOLUME, LargeVolume
+from large_volume import REPOSITORY, RESTIC, VOLUME, LargeVolume
 
-DEFAULT_ROUNDS = 3
+DEFAULT_ROUNDS = 2
 OURS, PLAIN, FULL = "swarm_data_backup", "restic backup", "full copy"
 FILE_SIZE = 20 << 10
 
 
 def measure(bench: Bench) -> list[Series]:
     volume = bench.lab("a large volume", lambda lab: LargeVolume(lab, bench.files, FILE_SIZE))
+    for name in ("plain", "full"):  # no subject may find its changes stored by another
+        volume.host.run(f"cp -a {REPOSITORY['repository']} {REPOSITORY['repository']}-{name}")
     commands = {
-        FULL: volume.backup(full_copy=True),
         OURS: volume.backup(),
-        PLAIN: f"{RESTIC} backup --host plain {VOLUME}",
+        PLAIN: f"{RESTIC}-plain backup {VOLUME}",
+        FULL: volume.backup(full_copy=True, repository=f"{REPOSITORY['repository']}-full"),
     }
 
+    volume.host.run(commands[PLAIN], timeout=3600)
+    measured = set(commands)
+
     def second(name):
-        if name != FULL:  # it catches up with the changes that were made for the others
-            volume.host.run(commands[name], timeout=3600)
+        if name in measured:  # a new round, in which all subjects find the same changes
+            measured.clear()
+            volume.change_one_percent()
+        measured.add(name)
         return volume.cost(commands[name])
 
     idle = bench.rounds({name: functools.partial(second, name) for name in (OURS, PLAIN)})
@@ -45,25 +52,5 @@ def measure(bench: Bench) -> list[Series]:
         series("busy, pause", busy, "pause", "s", FULL, 0.2),
         series("busy, scratch", busy, "scratch", "MB", "the volume", 0.02),
         series("busy, read", busy, "read", "MB", "the volume", 0.15),
-        in_place(volume),
+        volume.restore_in_place("in place, written"),
     ]
-
-
-def in_place(volume: LargeVolume) -> Series:
-    (stored,) = volume.result["stored"]
-    (snapshot,) = [
-        each
-        for each in volume.host.run(f"{RESTIC} list snapshots").stdout.split()
-        if each.startswith(stored["snapshot"])
-    ]
-    volume.host.run("docker service rm files; while docker ps -aq | grep -q .; do sleep 1; done")
-    command = volume.module(
-        "swarm_data_restore",
-        snapshots=[{"snapshot": snapshot, "entry": stored["entry"], "data": [{"source": "files"}]}],
-        existing="set_aside",
-        in_place=True,
-        undo_id="20260101T000000Z",
-        cluster_id="benchmark",
-    )
-    values = {"the damage": [volume.megabytes / 100], "swarm_data_restore": [volume.cost(command).written]}
-    return Series("in place, written", "MB", "the damage", values, goals={"swarm_data_restore": 1.5})

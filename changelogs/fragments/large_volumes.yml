@@ -4,6 +4,7 @@ minor_changes:
     volume is not paused. See ``backup_data_full_copy`` and ``backup_data_reread_days``.
   - backup_data - refuse a pause that cannot work before it begins, also in check mode, and name tasks that failed
     during a pause.
+  - backup_data - upload small volumes side by side. Only check mode still lists the data before the report.
   - backup_data - changed behaviour - the space of removed points is usually freed after a week, not by each backup.
   - swarm_data_repository - changed behaviour - without ``timeout``, a transfer ends only after ``stall_timeout``
     seconds without progress. Transfers show their progress.

@@ -28,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import PlannerPhase, Scope, short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import (
     escrow_refusal,
     warn_of_volatile_output,
@@ -70,16 +71,17 @@ class ActionModule(ActionBase):
         settings.warn_of_old_names()
         if args["seen"]:
             settings.warn("The option seen of swarm_plan is deprecated. Each phase declares the results that it reads.")
+        commands = PrintedCommands(self, task_vars)
         try:
             warn_of_volatile_output(settings, operation)
             play = self._play(args, phase, settings)
             plan = phase.decide(play)
         except SwarmError as error:
-            return {**result, **failure(error)}
+            return {**result, **commands.complete_result(failure(error))}
         shown = present(operation, plan, play, no_log=bool(self._task.no_log))
         for line in shown.lines:
-            self._display.display(line)
-        return {**result, **shown.result}
+            self._display.display(commands.complete(line))
+        return {**result, **commands.complete_result(shown.result)}
 
     def _play(self, args: Json, phase: PlannerPhase, settings: Settings) -> Play:
         operation, task_vars = args["operation"], settings.variables

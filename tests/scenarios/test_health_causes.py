@@ -89,7 +89,7 @@ class TestRunningSwarm:
         finally:
             running["w1"].run(f"rm {path}")
         assert re.search(r"at least 7(19\d|200) s behind", found["clock_skew", "w1"]["what"])
-        assert "ansible w1 --become -a 'timedatectl" in found["certificate_not_yet_valid", "w1"]["remedy"]
+        assert " w1 --become -a 'timedatectl" in found["certificate_not_yet_valid", "w1"]["remedy"]
         assert {subject for dummy, subject in found} == {"w1"}
 
     def test_tasks_that_do_not_run(self, running: Scene) -> None:
@@ -246,9 +246,9 @@ class TestLoneManager:
 
     def test_an_engine_that_was_only_stopped(self, lone: Scene) -> None:
         (finding,) = lone.findings().values()
-        assert (
-            finding["remedy"]
-            == "Start the engines: ansible m1 --become -m quorate.swarm.swarm_engine -a 'state=started'"
+        assert re.fullmatch(
+            "Start the engines: ansible -i .* m1 --become -m quorate.swarm.swarm_engine -a 'state=started'",
+            finding["remedy"],
         )
 
     def test_a_bad_daemon_configuration_is_not_reported_as_swarm_damage(self, lone: Scene) -> None:

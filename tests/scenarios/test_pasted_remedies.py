@@ -26,8 +26,8 @@ pytestmark = pytest.mark.sequence
 
 STATE = "/var/lib/docker/swarm"
 STOP = "systemctl stop docker.socket docker.service; systemctl reset-failed"
-PLAYBOOK = re.compile(r"ansible-playbook quorate\.swarm\.(\w+)((?: -e \w+=[^\s\"]*[^\s.\"])*)")
-AD_HOC = re.compile(r"ansible (\S+) --become(?: -m (\S+))? -a '([^']*)'")
+PLAYBOOK = re.compile(r"ansible-playbook -i .*? quorate\.swarm\.(\w+)((?: -e \w+=[^\s\"]*[^\s.\"])*)")
+AD_HOC = re.compile(r"ansible -i .*? (\S+) --become(?: -m (\S+))? -a '([^']*)'")
 
 
 class Operator:
@@ -128,7 +128,7 @@ class TestAutolockedManagers:
         before = damage.state(hosts["m1"]).stat().st_ino
         refused = trio.run("restore", check_rc=False, restore_confirmed=True, **restore)
         assert (refused.rc, damage.state(hosts["m1"]).stat().st_ino) == (2, before)
-        trio.paste(line_with(refused, "run: ansible m2"))
+        trio.paste(line_with(refused, "run: ansible -i"))
         assert hosts["m2"].run("docker info", check=False).returncode != 0
         assert hosts["m2"].run("systemctl is-active docker", check=False).stdout.strip() == "inactive"
         assert "m2, m3" in line_with(trio.run("restore", check_rc=False, **restore), "verified as stopped")

@@ -56,7 +56,7 @@ class Scene:
         return {(each["id"], each["object"]): each for each in result["swarms"][0]["findings"]}
 
     def run_playbook_in(self, text: str) -> AnsibleRun:
-        name, options = re.findall(r"ansible-playbook quorate\.swarm\.(\w+)((?: -e \w+=\w+)*)", text)[-1]
+        name, options = re.findall(r"ansible-playbook -i .*? quorate\.swarm\.(\w+)((?: -e \w+=\w+)*)", text)[-1]
         return self.play(name, *options.split())
 
     def run_docker_in(self, text: str) -> None:

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import E
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
     KEY_OPTIONS,
     module_options,
@@ -50,7 +51,8 @@ class ModuleAction(ansible_internals.QuickPackingAction):
             result = failure(error)
         result = with_archive_sources(result, self._task, task_vars)
         if result.get("failed") and result.get("msg"):
-            result["msg"] = self._with_variable_names(result["msg"], task_vars)
+            message = self._with_variable_names(result["msg"], task_vars)
+            result["msg"] = PrintedCommands(self, task_vars).complete(message)
         return t.cast(Json, merge_hash(common, result))
 
     @abc.abstractmethod
@@ -91,7 +93,8 @@ class ModuleAction(ansible_internals.QuickPackingAction):
         role = ansible_internals.collection_role(self._task)
         if role == SHARED_ROLE:
             role = self._templar.template(task_vars.get("swarm_operation", SHARED_ROLE))
-        return with_variable_names(message, role) if role else message
+        paths = [each for each in self._task.args.values() if isinstance(each, str) and "/" in each]
+        return with_variable_names(message, role, paths) if role else message
 
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
         wrap_async = self._task.async_val and not self._connection.has_native_async

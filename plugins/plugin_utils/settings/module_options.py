@@ -15,6 +15,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 
 #: The options that hold unlock keys.
 KEY_OPTIONS = ("unlock_keys", "known_keys")
+#: A path, or the name of an object.
+_USERS_TEXT = r"(?<![^\s=])[^\s=/]*/\S*|\b(?:volume|service|container|stack|network) \w+"
 #: The modules that stop or move tasks.
 _WITH_VOLUMES = frozenset(
     "backup bring_back data_arrival hold maintenance move node rebalance recover repair restore unlock unpark".split()
@@ -78,10 +80,15 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
     return options
 
 
-def with_variable_names(text: str, role: str) -> str:
-    """Replace the options in a module's message by the role's variables, as replace_state by restore_replace_state."""
+def with_variable_names(text: str, role: str, paths: t.Iterable[str] = ()) -> str:
+    """Replace the options in a module's message by the role's variables, as replace_state by restore_replace_state.
+
+    The user's `paths` stay as they are, and so does any word that is part of a path or names a volume or a service.
+    """
     names = {option: variable for option, (variable, dummy) in SHARED_OPTIONS.items()}
     names.update({name[len(role) + 1 :]: name for name in options_of(role)} if role != SHARED_ROLE else {})
     # A single word, such as archive, is usually not meant as an option.
     words = sorted((name for name in names if "_" in name), key=len, reverse=True)
-    return re.sub(rf"(?<![\w.])({'|'.join(words)})s?\b", lambda match: names[match[1]], text)
+    verbatim = "|".join([*map(re.escape, sorted(paths, key=len, reverse=True)), _USERS_TEXT])
+    pattern = rf"{verbatim}|(?<![\w.-])({'|'.join(words)})s?\b(?![.-]\w)"
+    return re.sub(pattern, lambda match: names[match[1]] if match[1] else match[0], text)

@@ -55,7 +55,7 @@ class Scene:
 
     def follow(self, remedy: str) -> None:
         """Run the ad hoc commands of a remedy on their hosts."""
-        commands = re.findall(r"ansible (\S+) --become -a ('[^']*')", remedy)
+        commands = re.findall(r"ansible -i .*? (\S+) --become -a ('[^']*')", remedy)
         assert commands, remedy
         for hosts, quoted in commands:
             for name in hosts.split(","):

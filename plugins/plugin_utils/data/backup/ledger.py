@@ -86,7 +86,7 @@ class Gap:
         elif self.lineage.startswith(NETWORK_LINEAGE):
             remedy = "Mount that network storage again"
         elif self.lineage:
-            remedy = f"Restore it with quorate.swarm.restore_data -e restore_data={name}"
+            remedy = f"Restore it with ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
         else:
             remedy = "Start it on its data"
         return f"{self.what}. {remedy}, or give the data up with -e backup_data_give_up={name}."

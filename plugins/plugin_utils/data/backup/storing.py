@@ -109,7 +109,7 @@ def _future_warnings(inventory: Inventory, point: Point) -> t.Iterator[str]:
         yield (
             f"WARNING: these recovery points are dated in the future: {listing(ahead)}. Retention ignores them, and once "
             "their time has come they count as the newest. Correct the clock of this controller, or remove them with "
-            f"quorate.swarm.remove_points -e remove_points_ids={','.join(each.id for each in ahead)}"
+            f"ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(each.id for each in ahead)}"
         )
 
 

@@ -247,7 +247,7 @@ def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
         name = shlex.quote(f"volume/{copy.source}" if copy.kind == "volume" else copy.source)
         lines.append(
             f"WARNING: {copy.data} is network storage, and is NOT restored. To replace its content, run "
-            f"quorate.swarm.restore_data -e restore_data={name} -e restore_data_network=true "
+            f"ansible-playbook quorate.swarm.restore_data -e restore_data={name} -e restore_data_network=true "
             f"-e swarm_recovery_point={copy.point or point.id}"
         )
     return lines

@@ -32,7 +32,9 @@ def undo_lines(data: t.Iterable[RestoredData | StagedData]) -> list[str]:
         return []
     names = sorted({f"volume/{each.source}" if each.kind == "volume" else each.source for each in stored})
     options = _options(in_place_request(names, min(each.undo for each in stored)))
-    return [f"The previous data is in the repository. To get it back, run quorate.swarm.restore_data {options}"]
+    return [
+        f"The previous data is in the repository. To get it back, run ansible-playbook quorate.swarm.restore_data {options}"
+    ]
 
 
 def in_place_request(data: t.Iterable[str], undo: str) -> Json:
@@ -55,7 +57,7 @@ def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
     """Warnings for a run that takes over these services from another undo."""
     others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
     return [
-        f"WARNING: this run gives up an unfinished undo. For the data of that undo, run quorate.swarm.restore_data {options}"
+        f"WARNING: this run gives up an unfinished undo. For the data of that undo, run ansible-playbook quorate.swarm.restore_data {options}"
         for options in sorted(others)
     ]
 

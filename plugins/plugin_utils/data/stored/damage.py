@@ -109,6 +109,6 @@ class Damage:
         copy = f" -e swarm_data_use_copy={shlex.quote(repository.label)}" if repository.is_copy else ""
         for cluster_id in sorted({each.cluster_id for each in self.snapshots}):
             yield (
-                f"Remove them with quorate.swarm.remove_points -e remove_points_ids={','.join(sorted(self.by_point(cluster_id)))}"
+                f"Remove them with ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(sorted(self.by_point(cluster_id)))}"
                 f" -e swarm_archive_cluster_id={cluster_id}{copy}"
             )

@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Complete the Ansible commands in messages, so that they reach the hosts of this run when they are pasted.
+
+Planners and modules write `ansible-playbook quorate.swarm.NAME` or `ansible HOST`, because they do not know the run.
+"""
+
+from __future__ import annotations
+
+import functools
+import os
+import re
+import shlex
+import typing as t
+
+from ansible import context
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+
+_PROGRAM = re.compile(r"\bansible-playbook(?= quorate\.swarm\.)|(?<![\w/.-])ansible(?= [^-\s]\S* (?:--become|-a|-m) )")
+#: The keys of a result that have text for the operator. Others may have the user's own commands.
+_MESSAGES = frozenset({"failures", "lines", "msg", "problem", "remedy"})
+#: Options of the command line, by their names in CLIARGS.
+_SWITCHES = {"ask_pass": "-k", "become_ask_pass": "-K", "ask_vault_pass": "--ask-vault-pass"}
+_VALUES = {
+    "remote_user": "-u",
+    "connection": "-c",
+    "become_method": "--become-method",
+    "private_key_file": "--private-key",
+    "connection_password_file": "--connection-password-file",
+    "become_password_file": "--become-password-file",
+    "vault_password_files": "--vault-password-file",
+    "vault_ids": "--vault-id",
+}
+_DEFAULTS = {"connection": "ssh", "become_method": "sudo"}
+#: A command in these arguments may have a password, as with sshpass or a proxy's login.
+_SSH_ARGUMENTS = ("ssh_common_args", "ssh_extra_args")
+_SSH_COMMAND = re.compile(r"(?i)command|setenv")
+#: The extra variables that are repeated, if their value is a plain word or path. An address may have a password.
+_SITE_VARIABLE = re.compile(
+    r"ansible_(user|port|connection|python_interpreter|become_(exe|method)|(ssh_)?private_key_file)"
+    r"|swarm_((managers|workers)_group|engine_service|escrow_(file|program)|backup_directory|data_repository)"
+)
+_PLAIN = re.compile(r"[\w./~-]+")
+#: What the user has allowed or requested for one run must not pass to another.
+_CONSENT = re.compile(r"_(confirmed|cancel|undo|in_place|replace_state|give_up|remedy|rerun_jobs|all_series)$|_allow_")
+
+
+class PrintedCommands:
+    """For the task of an action plugin."""
+
+    def __init__(self, plugin: t.Any, variables: t.Mapping[str, t.Any]) -> None:
+        self._plugin, self._variables = plugin, variables
+
+    def complete(self, text: str) -> str:
+        """Add the options of this run to each command that lacks them."""
+        return _PROGRAM.sub(self._with_options, text) if _PROGRAM.search(text) else text
+
+    def complete_result(self, value: t.Any, key: str = "") -> t.Any:
+        """The same for all messages in the result of a task."""
+        if isinstance(value, dict):
+            return {name: self.complete_result(each, name) for name, each in value.items()}
+        if isinstance(value, list):
+            return [self.complete_result(each, key) for each in value]
+        return self.complete(value) if key in _MESSAGES and isinstance(value, str) else value
+
+    def _with_options(self, program: re.Match[str]) -> str:
+        """A limit may be all that keeps a playbook from the other swarms of the inventory."""
+        limit = context.CLIARGS.get("subset") if program[0] == "ansible-playbook" else None
+        return shlex.join([program[0], *self._options, *(["--limit", limit] if limit else [])])
+
+    @functools.cached_property
+    def _options(self) -> list[str]:
+        options = []
+        for source in self._variables.get("ansible_inventory_sources") or ():
+            options += ["-i", str(source)]
+        return [*options, *_connection_options(), *self._extra_variables()]
+
+    def _extra_variables(self) -> t.Iterator[str]:
+        in_files: dict[str, t.Any] = {}
+        for given in context.CLIARGS.get("extra_vars") or ():
+            path = os.path.abspath(os.path.expanduser(given[1:]))
+            if given.startswith("@") and os.path.isfile(path):
+                variables = self._plugin._loader.load_from_file(path) or {}
+                if not any(_CONSENT.search(str(name)) for name in variables):
+                    in_files.update(variables)
+                    yield from ("-e", f"@{path}")
+        for name, value in ansible_internals.extra_vars(self._plugin).items():
+            is_public = _SITE_VARIABLE.fullmatch(name) and isinstance(value, (str, int))
+            if is_public and _PLAIN.fullmatch(str(value)) and value != in_files.get(name):
+                yield from ("-e", f"{name}={value}")
+
+
+def _connection_options() -> t.Iterator[str]:
+    given = context.CLIARGS
+    yield from (option for name, option in _SWITCHES.items() if given.get(name))
+    for name, option in _VALUES.items():
+        values = given.get(name) or ()
+        for value in [values] if isinstance(values, str) else values:
+            if value != _DEFAULTS.get(name):
+                yield from (option, value)
+    for name in _SSH_ARGUMENTS:
+        if value := given.get(name):
+            yield f"--{name.replace('_', '-')}={'REPEAT_YOURS' if _SSH_COMMAND.search(value) else value}"

@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ansible's own parser reads the options of the run."""
+
+from __future__ import annotations
+
+import shlex
+from types import SimpleNamespace
+
+import pytest
+from ansible import context
+from ansible.cli.playbook import PlaybookCLI
+from ansible.parsing.dataloader import DataLoader
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
+
+UNLOCK = "ansible-playbook quorate.swarm.unlock"
+
+
+def parsed(command):
+    cli = PlaybookCLI(["ansible-playbook"])
+    cli.init_parser()
+    return vars(cli.parser.parse_args(shlex.split(command)[1:]))
+
+
+@pytest.fixture(name="commands")
+def _commands(monkeypatch):
+    def commands(options, **extra):
+        given = parsed(f"{UNLOCK} {options}")
+        monkeypatch.setattr(context, "CLIARGS", given)
+        monkeypatch.setattr(ansible_internals, "extra_vars", lambda plugin: extra)
+        return PrintedCommands(SimpleNamespace(_loader=DataLoader()), {"ansible_inventory_sources": given["inventory"]})
+
+    return commands
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        "-i '/my site' -i /more -l blue",
+        "-i a, -u admin -K --private-key /key --vault-id a@/v --ssh-common-args='-J jump'",
+    ],
+)
+def test_a_pasted_command_has_the_options_of_the_run(commands, options):
+    printed = commands(options).complete(UNLOCK)
+    assert parsed(printed) == parsed(f"{UNLOCK} {options}")
+    assert commands(options).complete(printed) == printed
+
+
+def test_neither_secrets_nor_consent_are_repeated(commands, tmp_path):
+    (tmp_path / "site").write_text("ansible_password: hunter2")
+    (tmp_path / "once").write_text("restore_confirmed: true")
+    options = f"-i /hosts -e @{tmp_path}/site -e @{tmp_path}/once --ssh-common-args='-o ProxyCommand=x hunter2'"
+    extra = {"ansible_user": "admin", "ansible_password": "hunter2", "swarm_data_repository": "rest://a:hunter2@b"}
+    printed = commands(options, **extra).complete(UNLOCK)
+    assert parsed(printed)["extra_vars"] == [f"@{tmp_path}/site", "ansible_user=admin"] and "hunter2" not in printed
+
+
+def test_only_the_messages_of_a_result_change(commands):
+    result = commands("-i /hosts").complete_result({"found": [{"remedy": "ansible m1 -a id", "dump": UNLOCK}]})
+    assert result == {"found": [{"remedy": "ansible -i /hosts m1 -a id", "dump": UNLOCK}]}
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["/srv/shared_volumes/a", "shared_volumes/a", "shared_volumes.tar", "volume shared_volumes", "/my shared_volumes"],
+)
+def test_a_path_or_name_that_is_spelt_like_an_option_stays(text):
+    message = with_variable_names(f"Cannot read {text}. Set shared_volumes=/srv.", "restore", ["/my shared_volumes"])
+    assert message == f"Cannot read {text}. Set swarm_shared_volumes=/srv."

@@ -86,6 +86,11 @@ options:
           allocated: {description: Bytes that the original took on its disk., type: int, default: 0}
           target: {description: "For a dump, its path in the container.", type: str, default: ""}
           owner: {description: "For a dump, C(UID:GID) of its root.", type: str, default: "0:0"}
+          id_range:
+            description: The C(UID:GID) that root in a container had on the original host. A host with another one is refused.
+            type: str
+            default: ""
+            version_added: 1.2.0
           mode: {description: "For a dump, the permissions of its root.", type: int, default: 493}
           options: {description: Driver options for a volume that has to be created., type: dict, default: {}}
           labels: {description: Labels for a volume that has to be created., type: dict, default: {}}

@@ -36,7 +36,7 @@ def read_copies(
     sources = {*map(os.path.normpath, paths), *(data.source for data in lineages if data.kind != "volume")}
     contents = {LocalData("volume", name): path for name, path in volumes.items()}
     for source in sources:
-        if not is_system_path(source) and not is_named(source, shared):
+        if not is_system_path(source, root) and not is_named(source, shared):
             contents[LocalData("bind mount", source)] = Path(source)
     copies = []
     for data, path in sorted(contents.items()):

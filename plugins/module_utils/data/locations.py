@@ -40,6 +40,7 @@ class Location:
     options: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     labels: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     is_network: bool = False  #: whether other nodes have the same content
+    data_root: Path | None = dataclasses.field(default=None, compare=False)  #: of this host
 
     def __str__(self) -> str:
         return str(self.data)
@@ -58,9 +59,17 @@ class Location:
         """Whether a container's mount gives access to it. Tools that mount the whole host or all volumes do not count."""
         if mount.get("Type") == "volume":
             return self.data == LocalData("volume", mount.get("Name") or "")
-        if mount.get("Type") != "bind" or is_system_path(mount["Source"]):
+        if mount.get("Type") != "bind" or is_system_mount(mount, self.data_root):
             return False
         return paths_overlap(os.path.realpath(mount["Source"]), str(self.path))
+
+
+def is_system_mount(mount: Json, data_root: Path | None) -> bool:
+    """Whether a container's bind mount shows the host or the engine, also by a link to the data root."""
+    if is_system_path(mount["Source"], data_root):
+        return True
+    real = os.path.realpath(mount["Source"])
+    return paths_overlap(real, str(data_root)) and is_system_path(real, data_root)
 
 
 def content_path(volume: Json) -> Path:
@@ -110,7 +119,7 @@ class Volumes:
         if given.get("network"):
             return self._on_network(data)
         if is_path:
-            return Location(data, Path(os.path.realpath(data.source)))
+            return Location(data, Path(os.path.realpath(data.source)), data_root=self.root)
         volume = self._find(data.source) or {
             "Name": data.source,
             "Driver": "local",
@@ -121,7 +130,9 @@ class Volumes:
         obstacle = obstacle_of(volume, ())
         if obstacle:
             raise Refused(f"use {data}", f"it is not a local volume ({obstacle})", "Use the tools of its storage")
-        return Location(data, content_path(volume), volume.get("Options") or {}, volume.get("Labels") or {})
+        return Location(
+            data, content_path(volume), volume.get("Options") or {}, volume.get("Labels") or {}, data_root=self.root
+        )
 
     def _on_network(self, data: LocalData) -> Location:
         volume = self._find(data.source) if data.kind == "volume" else None
@@ -136,7 +147,9 @@ class Volumes:
     def locate_all(self) -> list[Location]:
         """The local volumes of the engine, but for those of this collection."""
         return [
-            Location(LocalData("volume", each["Name"]), content_path(each), each.get("Options") or {})
+            Location(
+                LocalData("volume", each["Name"]), content_path(each), each.get("Options") or {}, data_root=self.root
+            )
             for each in volumes_of(self._engine)
             if not obstacle_of(each, ()) and OWN_VOLUME not in (each.get("Labels") or {})
         ]
@@ -158,7 +171,7 @@ class Volumes:
                 if mount.get("Type") == "volume" and mount.get("Name"):
                     found.append((Path(os.path.realpath(self.directory(mount["Name"]))), container))
                     found.append((network.MOUNT_POINTS / mount["Name"], container))
-                elif mount.get("Type") == "bind" and not is_system_path(mount["Source"]):
+                elif mount.get("Type") == "bind" and not is_system_mount(mount, self.root):
                     found.append((Path(os.path.realpath(mount["Source"])), container))
         return found
 

@@ -15,6 +15,7 @@ import re
 import typing as t
 
 from ..encoding import Json
+from ..host.id_ranges import NOT_REMAPPED, id_range_of
 
 #: Service label with the volumes and bind mounts whose content may be lost, separated by commas. `*` or `true` is all.
 DISPOSABLE = "quorate.swarm.disposable"
@@ -71,8 +72,14 @@ def is_network_file_system(name: str) -> bool:
     return _NETWORK_FILE_SYSTEMS.fullmatch(name) is not None
 
 
-def is_system_path(path: str) -> bool:
-    return _SYSTEM_PATHS.fullmatch(posixpath.normpath(path)) is not None
+def is_system_path(path: str, data_root: object = "") -> bool:
+    """`data_root` is that of the path's own node: on another node, the same path may have an application's data."""
+    path = re.sub("^//", "/", posixpath.normpath(path))
+    roots = [str(data_root)] if data_root else []
+    if roots and id_range_of(data_root) != NOT_REMAPPED:
+        roots.append(posixpath.dirname(roots[0]))
+    is_of_engine = any(path in (root, f"{root}/containers", f"{root}/volumes") for root in roots)
+    return is_of_engine or _SYSTEM_PATHS.fullmatch(path) is not None
 
 
 def paths_overlap(one: str, other: str) -> bool:

@@ -13,6 +13,7 @@ from pathlib import Path
 
 from ..errors import Refused
 from ..file_names import DOCKER_STATE
+from .id_ranges import remapped_root
 from .unsupported import unsupported_engine
 
 #: Where the engine looks for its configuration unless it was started with another one (Docker docs, dockerd).
@@ -56,16 +57,13 @@ def unused_states(in_use: Path) -> list[str]:
 
 def _configured(definition: str) -> str:
     """The data root of an engine that is started so. It refuses to start with one here and another in its file."""
-    root = _option(definition, "--data-root|--graph|-g")
-    if root:
-        return root
+    root, remap = _option(definition, "--data-root|--graph|-g"), _option(definition, "--userns-remap")
     try:
-        configuration = json.loads(
-            Path(_option(definition, "--config-file") or DAEMON_JSON).read_text(encoding="utf-8")
-        )
-        return str(configuration["data-root"])
-    except (OSError, ValueError, KeyError, TypeError):
-        return DEFAULT_DATA_ROOT
+        settings = dict(json.loads(Path(_option(definition, "--config-file") or DAEMON_JSON).read_bytes()))
+    except (OSError, ValueError, TypeError):
+        settings = {}
+    root, remap = root or str(settings.get("data-root") or DEFAULT_DATA_ROOT), remap or settings.get("userns-remap")
+    return remapped_root(root, str(remap)) if remap else root
 
 
 def _option(definition: str, names: str) -> str | None:

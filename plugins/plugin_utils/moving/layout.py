@@ -14,7 +14,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity impo
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task, replicas_of, reservations_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
-    is_system_path,
     local_data,
     paths_overlap,
 )
@@ -113,7 +112,11 @@ class Layout:
         """The real path of local data on a node that has answered; empty for anything else."""
         if data.kind == "volume":
             return self._volumes[node_id].get(data.source, "")
-        return "" if is_system_path(data.source) else self.swarm.facts[node_id].links.get(data.source, data.source)
+        return (
+            ""
+            if self.swarm.is_system_path(data.source, node_id)
+            else self.swarm.facts[node_id].links.get(data.source, data.source)
+        )
 
     def uses(self, slot: Slot, node_id: str, data: t.Collection[LocalData]) -> bool:
         """Whether a slot on a node has access to any of this data, also by a path above or below it."""

@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement imp
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, paths_overlap
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges import id_range_of, range_problem
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult, InspectedData
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
@@ -175,6 +176,8 @@ class Targets:
             return f"it takes no tasks (state {place.node.state}, availability {place.node.availability})"
         if node_id not in self._swarm.facts:
             return self._swarm.why_unseen(node_id)
+        if problem := range_problem(*(id_range_of(self._swarm.data_root(each)) for each in (group.source, node_id))):
+            return problem
         for name in (each for each in group.services if not self._layout.has_never_started(each)):
             spec = self._layout.specs[name]
             if unmet := [each for each in without_pins(name, constraints_of(spec)) if not place.meets(each)]:

@@ -18,7 +18,8 @@ from ...data.streams import deliver
 from ...data.trimming import trim
 from ...encoding import Json
 from ...engine.client import Engine
-from ...errors import CopyFailed
+from ...errors import CopyFailed, Refused
+from ...host.id_ranges import id_range_of, range_problem
 from ...parsing.excludes import Excludes
 
 #: The suboptions of one snapshot. That of a dump may have several volumes.
@@ -39,6 +40,7 @@ _SNAPSHOT: dict[str, t.Any] = {
             "allocated": {"type": "int", "default": 0},
             "target": {"type": "str", "default": ""},
             "owner": {"type": "str", "default": "0:0"},
+            "id_range": {"type": "str", "default": ""},
             "mode": {"type": "int", "default": 0o755},
             "options": {"type": "dict", "default": {}},
             "labels": {"type": "dict", "default": {}},
@@ -172,6 +174,13 @@ class Downloader:
         )
         if not any(map(os.listdir, directories)):
             raise CopyFailed(attempted, "it wrote nothing to the volumes", remedy)
+
+
+def require_same_ids(snapshot: Json, data_root: Path) -> None:
+    """Refuse data that the containers of this host could not read, because restic restores numeric owners."""
+    for data in snapshot["data"]:
+        if problem := range_problem(data["id_range"], id_range_of(data_root)):
+            raise Refused(f"use {data_names(snapshot)} on this host", problem)
 
 
 def data_names(snapshot: Json) -> str:

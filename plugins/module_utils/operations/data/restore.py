@@ -26,7 +26,7 @@ from ...results.data_restore import DataRestoreResult, RestoredData
 from ...results.steps import steps_taken
 from ..recovery.obstacles import Obstacles
 from .cancel import CANCEL_STEPS
-from .download import Downloader, image_name
+from .download import Downloader, image_name, require_same_ids
 from .in_place import Overwrite, obstacle_of, undo_snapshots, undo_tags
 from .release import await_release
 from .restore_checks import RestoreChecks, require_movable, require_unused, unfinished_moves
@@ -174,6 +174,9 @@ class _DataRestore:
         obstacles.add(*self._checks.in_use(self._stagings))
         for download in missing:
             obstacles.add(*unfinished_moves(download, is_in_place=download in self._overwrites))
+        for download in (*missing, *self._postponed):
+            with obstacles.noted():
+                require_same_ids(download.snapshot, self._volumes.root)
         for overwrite in self._pending_overwrites:
             with obstacles.noted():
                 overwrite.require_storable()

@@ -12,7 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ...data.lineage import read_lineages
-from ...data.locations import OWN_VOLUME, is_started, name_of, obstacle_of, service_of
+from ...data.locations import OWN_VOLUME, is_started, is_system_mount, name_of, obstacle_of, service_of
 from ...data.lock import holder
 from ...data.network import remotes
 from ...encoding import Json
@@ -22,7 +22,7 @@ from ...engine.data_environment import data_environment
 from ...engine.model import Task
 from ...engine.placement import REPLACED
 from ...engine.running_tasks import by_service
-from ...engine.storage import BACKUP, bound_path, is_system_path
+from ...engine.storage import BACKUP, bound_path
 from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
 from ..recovery.read_storage import storage_of
@@ -49,7 +49,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         services=_services(engine) if is_manager else [],
         lineages=lineages,
         links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
-        writers=list(_standalone_writers(containers)),
+        writers=list(_standalone_writers(containers, root)),
         lock=holder(),
         remotes=remotes(volumes_of(engine)),
         storage=storage_of(engine, root),
@@ -74,7 +74,7 @@ def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable
     return found
 
 
-def _standalone_writers(containers: t.Iterable[Json]) -> t.Iterator[StandaloneWriter]:
+def _standalone_writers(containers: t.Iterable[Json], root: Path) -> t.Iterator[StandaloneWriter]:
     """Stopped containers count too: their files are still there."""
     for container in containers:
         for mount in container.get("Mounts") or ():
@@ -82,7 +82,7 @@ def _standalone_writers(containers: t.Iterable[Json]) -> t.Iterator[StandaloneWr
                 continue
             if mount["Type"] == "volume":
                 yield StandaloneWriter(name_of(container), mount["Name"], "")
-            elif mount["Type"] == "bind" and not is_system_path(mount["Source"]):
+            elif mount["Type"] == "bind" and not is_system_mount(mount, root):
                 yield StandaloneWriter(name_of(container), "", os.path.realpath(mount["Source"]))
 
 

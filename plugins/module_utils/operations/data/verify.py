@@ -28,7 +28,7 @@ from ...module import Host
 from ...results.data_verify import DataVerifyResult, TrialResult
 from ...results.steps import steps_taken
 from .borrowed_images import BorrowedImages
-from .download import Downloader
+from .download import Downloader, require_same_ids
 
 
 class DataVerification:
@@ -103,6 +103,8 @@ class DataVerification:
 
     def _try(self, trial: Json, snapshots: t.Sequence[Json]) -> list[str]:
         """Returns what the check has not covered."""
+        for snapshot in (each for each in snapshots if trial["check"] or each["restore"]):
+            require_same_ids(snapshot, self._volumes.root)
         images = [each["image"] for each in snapshots if each["restore"]]
         for image in [*images, trial["image"]] if trial["check"] else images:
             self._images.provide(image)

@@ -40,7 +40,7 @@ def inspect(host: Host) -> DataMoveResult:
     is_source = host.params["side"] == "source"
     data = [_inspected(volumes, private, given, is_source=is_source) for given in host.params["data"]]
     moving = {Path(each.path) for each in data if each.path}
-    paths = (path for path in host.params["required_paths"] if not is_system_path(path))
+    paths = (path for path in host.params["required_paths"] if not is_system_path(path, volumes.root))
     empty = [path for path in paths if not trees.has_content(Path(os.path.realpath(path)), moving)]
     return DataMoveResult(changed=False, data=data, lacking=lacking, empty_paths=empty)
 

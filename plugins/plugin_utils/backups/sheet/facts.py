@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
+from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges import id_range_of
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of
@@ -22,6 +23,7 @@ class SheetNode:
     ssh_address: str
     engine: str
     is_manager: bool
+    id_range: str = ""  #: see host/id_ranges.py; empty if it is unknown
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,8 +42,18 @@ def facts_of(play: Play, swarm: Swarm, manifest: Manifest) -> SwarmFacts:
         if host or node.manager or node.state == "ready":
             address = host_of(node.manager.address) if node.manager else node.address
             ssh_address = str(play.inventory(host).ansible_host or host or address)
+            id_range = id_range_of(swarm.infos[host].facts.engine.root_dir) if host else ""
             nodes.append(
-                SheetNode(node.id, host, node.hostname, address, ssh_address, node.engine_version, bool(node.manager))
+                SheetNode(
+                    node.id,
+                    host,
+                    node.hostname,
+                    address,
+                    ssh_address,
+                    node.engine_version,
+                    bool(node.manager),
+                    id_range,
+                )
             )
     return SwarmFacts(swarm.cluster_id, manifest.cluster.root_ca_sha256 or "", needed_key(manifest), nodes)
 

@@ -14,6 +14,7 @@ import typing as t
 from ansible.release import __version__ as ansible_version
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges import NOT_REMAPPED, setup_for
 from ansible_collections.quorate.swarm.plugins.module_utils.version import COLLECTION_VERSION
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import SheetNode, SwarmFacts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.inventory_text import (
@@ -79,6 +80,8 @@ class _Page:
             "1. Set up a controller with these or newer versions, restic 0.14 or newer, and rclone. Set up a host for each "
             "node below, with its engine version or a newer one. Make sure that the old managers stay off."
         )
+        for node in (each for each in facts.nodes if each.id_range not in ("", NOT_REMAPPED)):
+            yield from _comment(f"- On {self._name(node)}, {setup_for(node.id_range)}.", "#    ")
 
     def _secrets_part(self) -> t.Iterator[str]:
         if not self._secrets:

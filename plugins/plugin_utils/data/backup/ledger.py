@@ -18,7 +18,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_system_path
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
@@ -250,7 +250,7 @@ class Comparison:
                 items[use.service, use.template].append(item)
         for service in self._swarm.services.values():
             for mount in service.mounts:
-                if mount["Type"] == "bind" and is_system_path(mount["Source"]):
+                if mount["Type"] == "bind" and self._swarm.is_system_path(mount["Source"]):
                     continue
                 for slot in self._slots_with_data(service, mount):
                     own = items[service.name, mount["Source"]]

@@ -11,6 +11,7 @@ import posixpath
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
+from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges import id_range_of
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
@@ -161,6 +162,7 @@ class NewPoint:
                     is_network=item.is_network,
                     excludes=self.selection.excludes[item.key],
                     group=groups[item.key],
+                    id_range=id_range_of(self._swarm.data_root(item.node.id)),
                 )
 
     def _bind_sources(self) -> t.Iterator[BindSource]:

@@ -69,6 +69,7 @@ class Copy(StoredData):
     suspect: str = ""  #: why its backup did not take it for good. judgement.py adds what became known later
     flaw: Flaw | None = None  #: the kind of that reason
     is_drained: bool = False  #: whether it is good although it was emptied: it is a spool, or had next to nothing
+    id_range: str = ""  #: that of its node (host/id_ranges.py); empty before release 1.2.0
 
     @property
     def data(self) -> LocalData:

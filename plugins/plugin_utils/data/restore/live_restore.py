@@ -16,7 +16,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of, may_run, qualifies
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
-    is_system_path,
     local_data,
     paths_overlap,
 )
@@ -178,7 +177,10 @@ class LiveRestore:
         if any(service.mount_names(mount, data, node, slot) for mount in service.mounts):
             return True
         paths = (service.data_of(mount, node, slot) for mount in service.mounts if mount["Type"] == "bind")
-        return any(paths_overlap(path.source, data.source) and not is_system_path(path.source) for path in paths)
+        return any(
+            paths_overlap(path.source, data.source) and not self._swarm.is_system_path(path.source, node.id)
+            for path in paths
+        )
 
     def _node_for(self, copy: Copy) -> Node:
         """The node that the user names; else where a task uses the volume now; else the node that had it."""

@@ -68,6 +68,7 @@ class VolumeStep:
     lineage: str = ""
     chosen: bool = False  #: whether it becomes the current copy of its tasks
     network: bool = False
+    id_range: str = ""
     excludes: list[str] = dataclasses.field(default_factory=list)
 
 
@@ -206,6 +207,7 @@ def snapshot_step(
             network=bool(each.remote),
             chosen=each.is_current,
             excludes=each.copy.excludes,
+            id_range="" if each.remote else each.copy.id_range,
         )
         for each in targets
     ]

@@ -14,7 +14,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
     driver_of,
-    is_system_path,
     local_data,
     paths_overlap,
 )
@@ -59,7 +58,7 @@ def places_to_search(swarm: SwarmData, paths: t.Iterable[str]) -> dict[str, list
         found[swarm.hosts[node_id]] = [
             {"kind": data.kind, "source": data.source, "options": options}
             for data, options in sorted(places.items())
-            if "{{" not in data.source and not is_system_path(data.source)
+            if "{{" not in data.source and not swarm.is_system_path(data.source, node_id)
         ]
     return found
 
@@ -110,7 +109,7 @@ class UnfinishedRestores:
             if service.mount_names(mount, data, node, slot):
                 return True
             source = service.data_of(mount, node, slot).source
-            if not is_system_path(source) and paths_overlap(real.get(source, source), staged.path):
+            if not self._swarm.is_system_path(source, node.id) and paths_overlap(real.get(source, source), staged.path):
                 return True
         return False
 

@@ -16,7 +16,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     BACKUP,
     LocalData,
     is_named,
-    is_system_path,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, is_being_moved
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
@@ -148,7 +147,7 @@ class Selection:
         """Whether the data of a mount would be backed up if a node had it. `data` is its name there, if that is known."""
         node = self.swarm.any_node
         assumed = self.swarm.assumed_item(node, service.data_of(mount, node, 1), mount)
-        is_system = mount["Type"] == "bind" and is_system_path(mount["Source"])
+        is_system = mount["Type"] == "bind" and self.swarm.is_system_path(mount["Source"])
         return not is_system and not self._why_unselected(dataclasses.replace(assumed, data=data or assumed.data))
 
     @property

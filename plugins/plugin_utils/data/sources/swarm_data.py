@@ -97,6 +97,20 @@ class SwarmData:
         results = {node_id: searches[host].value for node_id, host in self.hosts.items() if host in searches}
         self.searched = {node_id: result.storage.paths for node_id, result in results.items() if result}
 
+    def data_root(self, node_id: str) -> str:
+        """Empty for a node that has not answered."""
+        return (self.swarm.infos[self.hosts[node_id]].facts.engine.root_dir or "") if node_id in self.hosts else ""
+
+    def is_system_path(self, path: str, node_id: str = "") -> bool:
+        """Whether a path shows the host or the engine on a node or, without one, on all nodes that have answered."""
+        if not node_id:
+            return all(self.is_system_path(path, each) for each in self.facts or self.nodes)
+        root = self.data_root(node_id)
+        real = self.facts[node_id].links.get(path, "") if node_id in self.facts else ""
+        return storage.is_system_path(path, root) or (
+            storage.paths_overlap(real, root) and storage.is_system_path(real, root)
+        )
+
     def why_unseen(self, node_id: str) -> str:
         """Why nothing is known of the volumes of a node."""
         if node_id not in self.hosts:
@@ -146,7 +160,7 @@ class SwarmData:
     def _items_of(self, node: Node) -> t.Iterator[DataItem]:
         if node.id not in self.facts:
             for data, mount in sorted(self.mounted[node.id].items()):
-                if data.kind == "volume" or not storage.is_system_path(data.source):
+                if data.kind == "volume" or not self.is_system_path(data.source, node.id):
                     yield self.assumed_item(node, data, mount)
             return
         facts = self.facts[node.id]
@@ -160,7 +174,7 @@ class SwarmData:
         idle = (data for data in self._idle_paths if self.remote_of(node.id, data))
         found = (LocalData("bind mount", path) for path in self.searched.get(node.id, ()))
         for data in sorted({*self.mounted[node.id], *former, *idle, *found}):
-            if data.kind != "volume" and not storage.is_system_path(data.source):
+            if data.kind != "volume" and not self.is_system_path(data.source, node.id):
                 item = self._item(node, data, "", facts.links.get(data.source, data.source))
                 yield self._with_remote(dataclasses.replace(item, lineage=lineages.get(data)))
 

@@ -240,3 +240,16 @@ def test_data_that_changes_while_it_is_saved_is_not_overwritten(scene, monkeypat
     monkeypatch.setattr(DataRepository, "store_changes", store)
     assert "it has changed meanwhile" in scene.restore()["msg"]
     assert files(scene.tree) == {**GOOD, "order": "new"}
+
+
+@pytest.mark.parametrize("in_place", [False, True])
+def test_data_of_another_id_range_is_refused_in_the_plan(scene, in_place):
+    scene.back_up(id_range="231072:231072")
+    assert "dockremap:231072:65536" in scene.restore(in_place=in_place, check=True, keep_going=True)["msg"]
+
+
+def test_an_agent_that_mounts_all_volumes_blocks_no_restore(scene):
+    scene.back_up(id_range="0:0")
+    scene.damage()
+    scene.node.start("agent", scene.node.root / "volumes")
+    assert actions(scene.restore(in_place=False)) == ["replaced"] and files(scene.tree) == GOOD

@@ -118,6 +118,8 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_info
     swarm_restore:
       action_plugin: quorate.swarm.swarm_info
+    swarm_route_info:
+      action_plugin: quorate.swarm.swarm_data_backup
     swarm_send_back:
       action_plugin: quorate.swarm.swarm_info
     swarm_storage_info:

@@ -27,7 +27,7 @@ from stage import ROOT, stage, tree_files
 RESULTS = BUILD / "long"
 #: The test files of each shard, as patterns for NAME in test_NAME.py. Split one that exceeds 90 test minutes.
 SHARDS = {
-    "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare bad_input typed_input",
+    "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare* bad_input typed_input",
     "backup": "backup* fleet retention_series realistic_backup",
     "copies": "quick_start data_copies offsite* schedule* awx_* existing_repo released_repo",
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause data_repository data_streams",

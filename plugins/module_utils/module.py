@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import typing as t
 
 from . import quick_start
@@ -20,6 +21,7 @@ from .host.addresses import HostAddress, host_addresses
 from .host.critical import Steps
 from .host.daemon import Daemon
 from .host.data_root import state_directory
+from .host.requirements import search_path
 from .host.runner import Runner
 from .state.directory import StateDir
 from .wait import wait_for
@@ -120,6 +122,7 @@ def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: 
         rules: What else AnsibleModule is told about them, such as `required_if`.
     """
     quick_start.imports_are_done()
+    os.environ["PATH"] = search_path()  # every module finds the programs that prepare has found
     if "client_cert" in arguments:
         rules["required_together"] = [["client_cert", "client_key"]]
     module = ParsingModule(argument_spec=arguments, supports_check_mode=True, **rules)

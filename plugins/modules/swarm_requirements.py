@@ -25,7 +25,7 @@ requirements:
 options:
   method:
     description:
-      - Where the Python libraries come from. Programs always come from apt or dnf.
+      - Where the Python libraries come from. Programs come from apt or dnf.
       - V(auto) uses apt or dnf, and a virtual environment if the distribution's packages are unavailable or broken.
       - V(packages) never runs pip. It removes the virtual environment once the distribution's packages work.
       - V(venv) always uses a virtual environment.
@@ -48,6 +48,20 @@ options:
   wheels:
     description: A directory on this host with wheels for the virtual environment. By default, pip uses its package index.
     type: path
+  restic_source:
+    description:
+      - What the controller supplies if this host needs restic, and its distribution has none or one that is too old.
+      - V(official) for restic's own release, a URL, or a path on the controller. The file may be compressed with bzip2.
+    type: str
+    version_added: 1.2.0
+  restic_sha256:
+    description: The SHA-256 of O(restic_source). A URL needs it, and so does V(official) on other machines than amd64 and arm64.
+    type: str
+    version_added: 1.2.0
+  restic_file:
+    description: A binary on this host that is installed as C(/usr/local/bin/restic) if restic is needed, and is missing or too old.
+    type: path
+    version_added: 1.2.0
 """
 
 EXAMPLES = r"""
@@ -66,6 +80,8 @@ problems: {description: What was missing or broken before., returned: success, t
 packages: {description: "Packages installed with apt or dnf, without their dependencies.", returned: success, type: list, elements: str}
 environment: {description: Path of the virtual environment. Null if the host has none., returned: success, type: str}
 environment_changed: {description: "Whether the environment was created, replaced or removed.", returned: success, type: bool}
+machine: {description: The architecture of the host., returned: success, type: str, version_added: 1.2.0}
+restic: {description: Where a given restic was installed. Empty if none was., returned: success, type: str, version_added: 1.2.0}
 limitations: {description: Unsupported setups and missing recommended programs., returned: success, type: list, elements: str}
 """
 
@@ -80,6 +96,9 @@ ARGUMENTS: dict[str, t.Any] = {
     "programs": {"type": "list", "elements": "str", "choices": list(OPTIONAL_PROGRAMS), "default": []},
     "recommended_programs": {"type": "list", "elements": "str", "choices": list(OPTIONAL_PROGRAMS), "default": []},
     "wheels": {"type": "path"},
+    "restic_source": {"type": "str"},
+    "restic_sha256": {"type": "str"},
+    "restic_file": {"type": "path"},
 }
 
 

@@ -26,7 +26,7 @@ def one_swarm(**options):
 
 #: By name: the role, its world, the number of tasks, and the calls of each module on all hosts together.
 EXPECTED = {
-    "prepare": ("prepare", CASES["prepare"], 3, {"requirements": 3}),
+    "prepare": ("prepare", CASES["prepare"], 4, {"requirements": 3}),
     "default backup": ("backup", one_swarm(), 17, {"backup": 1, "info": 6}),
     "hot backup": ("backup", one_swarm(backup_method="hot"), 13, {"backup": 1, "info": 3}),
     "cold backup": ("backup", one_swarm(backup_method="cold"), 17, {"backup": 1, "info": 6}),

@@ -54,6 +54,7 @@ STREAM = "stream"
 #: The first versions of restic with these features.
 _SPARSE_FILES, _ANY_LINK_TARGET, _EXCLUDE_XATTR = (0, 15), (0, 16), (0, 18)
 _NO_SCAN, _OVERWRITE = (0, 15), (0, 17)
+_NO_REPOSITORY = re.compile(r"unable to open config file: .*(does not exist|no such file|NotFound|\b404\b)")
 #: What restic expands or trims in a file of patterns (internal/filter/exclude.go, readPatternsFromFiles).
 _UNSAFE_IN_FILE = re.compile(r"[$\n\r]|\s\Z")
 
@@ -128,6 +129,16 @@ class DataRepository:
         """Raises SwarmError if restic is too old, the repository cannot be reached, or the password is wrong."""
         self.require_program()
         self._restic.with_timeout(OPEN_TIMEOUT).prepare(initialize=False, check_mode=True)
+
+    def exists(self) -> bool:
+        """Like require_open(), but returns False if the storage answers that it has no repository."""
+        try:
+            self.require_open()
+        except ResticFailed as error:
+            if not _NO_REPOSITORY.search(error.messages):
+                raise
+            return False
+        return True
 
     def snapshot_ids(self) -> set[str]:
         """The IDs of all snapshots. Raises as require_open() does."""

@@ -56,14 +56,31 @@ REQUIREMENTS = {**LIBRARIES, **PROGRAMS, **OPTIONAL_PROGRAMS}
 OLDEST_RESTIC = (0, 14)
 RESTIC_REMEDY = (
     "Install restic 0.14 or newer from the distribution's backports, or put the official binary from https://restic.net/ "
-    "first on the PATH"
+    "in /usr/local/bin. On a node, quorate.swarm.prepare does that if you add -e prepare_restic=official"
 )
+LOCAL_DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin")
+_SYSTEM_DIRECTORIES = ("/usr/sbin", "/usr/bin", "/sbin", "/bin")
+
+
+def search_path() -> str:
+    """PATH with the directories that sudo's secure_path may omit. One that others than root can write is not added."""
+    given = os.environ.get("PATH", os.defpath).split(os.pathsep)
+    system = next((number for number, each in enumerate(given) if each in _SYSTEM_DIRECTORIES), len(given))
+    local = [each for each in LOCAL_DIRECTORIES if each not in given and _is_only_roots(each)]
+    return os.pathsep.join(dict.fromkeys([*given[:system], *local, *given[system:], "/usr/sbin", "/sbin"]))
+
+
+def _is_only_roots(directory: str) -> bool:
+    try:
+        statuses = [os.stat(directory), os.stat(os.path.dirname(directory))]
+    except OSError:
+        return False
+    return all(status.st_uid == 0 and not status.st_mode & 0o022 for status in statuses)
 
 
 def find_program(name: str) -> str | None:
     """The path of a program, also where PATH lacks the administrator's directories."""
-    directories = (os.environ.get("PATH", os.defpath), "/usr/local/sbin", "/usr/sbin", "/sbin")
-    return shutil.which(name, path=os.pathsep.join(directories))
+    return shutil.which(name, path=search_path())
 
 
 def program_problems(optional: t.Iterable[str] = ()) -> dict[str, str]:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The result of swarm_requirements."""
+"""The results of swarm_requirements and swarm_route_info."""
 
 from __future__ import annotations
 
@@ -18,3 +18,11 @@ class RequirementsResult:
     environment: str | None = None
     environment_changed: bool = False
     limitations: list[str] = dataclasses.field(default_factory=list)
+    machine: str = ""  #: as uname -m prints it
+    restic: str = ""  #: where a given binary was installed
+
+
+@dataclasses.dataclass(frozen=True)
+class RouteResult:
+    exists: bool
+    changed: bool = False

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult, RouteResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import described
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import names_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
@@ -25,6 +25,7 @@ _OLD_PYTHON = ("future feature annotations is not defined", "requires a minimum 
 class PreparePlan(Plan):
     steps: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the optional programs, by host
     may_move_data: list[str] = dataclasses.field(default_factory=list)  #: the hosts that should have rsync
+    with_data: list[str] = dataclasses.field(default_factory=list)  #: the hosts that must reach the data repository
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,11 +47,13 @@ def plan(play: Play) -> PreparePlan:
         for host in play.groups.get(play.options[group], ())
     }
     decided.may_move_data = [*managers, *workers] if len(nodes) > 1 else []
+    if play.shared.swarm_data_repository or play.shared.swarm_data_use_copy:
+        decided.with_data = [*managers, *workers]
     programs = {*_programs_of_copies(play.shared, managers), *_programs_of_data(play.shared, [*managers, *workers])}
     for host, program in sorted(programs):
         if program == "rclone":
             use = "swarm_data_copies" if play.shared.swarm_data_copies else "the directory of swarm_data_repository"
-            decided.lines.append(f"The controller needs rclone for {use}; it will not be checked")
+            decided.lines.append(f"The controller needs rclone for {use}")
         elif host in decided.steps:
             decided.steps[host].append(program)
         else:
@@ -79,21 +82,24 @@ def _programs_of_data(site: SwarmOptions, nodes: list[str]) -> t.Iterator[tuple[
         yield "localhost", "rclone"
 
 
-@PLANNER.phase(required=["__prepare_installed"])
+@PLANNER.phase(required=["__prepare_installed", "__prepare_routes"])
 def report(play: Play) -> Plan:
     """Report what was installed on each host, and fail if a host is not ready."""
     decided = Plan()
     for host, outcome in play.outcomes("installed", RequirementsResult).items():
-        result = outcome.read_as(RequirementsResult)
+        result, route = outcome.read_as(RequirementsResult), play.outcome("routes", RouteResult, host)
         if result.changed:
             found = f" (found: {'; '.join(result.problems)})" if result.problems else ""
             decided.lines.append(f"{host}: {_changes(result, play.check)}{found}")
-        elif not outcome.cause:
+        elif not outcome.cause and not route.cause:
             where = f" (libraries in {result.environment})" if result.environment else ""
             decided.lines.append(f"{host}: all requirements are met{where}")
         decided.lines += [f"{host}: WARNING: {limitation}" for limitation in result.limitations]
-        if outcome.cause:
-            decided.failures.append(f"{host}: {_cause(outcome)}.")
+        if route.value:
+            place = "the data repository" if route.value.exists else "the storage, which has no data repository yet"
+            decided.lines.append(f"{host}: restic reaches {place}")
+        if outcome.cause or route.cause:
+            decided.failures.append(f"{host}: {_cause(outcome) or route.cause}.")
     return decided
 
 
@@ -102,6 +108,8 @@ def _changes(result: RequirementsResult, check: bool) -> str:
     changes = []
     if result.packages:
         changes.append(f"{install} {', '.join(result.packages)}")
+    if result.restic:
+        changes.append(f"{install} {result.restic}")
     if result.environment_changed and result.environment:
         changes.append(f"{install} the Python libraries into {result.environment}")
     elif result.environment_changed:

@@ -2,3 +2,5 @@
 prepare_method: auto
 prepare_programs: []
 prepare_wheels: ""
+prepare_restic: ""
+prepare_restic_sha256: ""

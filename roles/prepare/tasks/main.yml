@@ -11,9 +11,21 @@
     programs: "{{ __prepare_plan.steps[inventory_hostname] + lookup('quorate.swarm.setting', 'prepare_programs') }}"
     recommended_programs: "{{ ['rsync'] if inventory_hostname in __prepare_plan.may_move_data else [] }}"
     wheels: "{{ prepare_wheels | default(omit, true) }}"
+    restic_source: "{{ prepare_restic | default(omit, true) }}"
+    restic_sha256: "{{ prepare_restic_sha256 | default(omit, true) }}"
   register: __prepare_installed
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report names every host that is not ready
+
+- name: Try the route from each node to the data repository
+  quorate.swarm.swarm_route_info:
+  register: __prepare_routes
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when:
+    - inventory_hostname in __prepare_plan.with_data
+    - __prepare_installed is success and __prepare_installed is not unreachable
+    - not (ansible_check_mode and __prepare_installed is changed)
 
 - name: Report the result for each host
   quorate.swarm.swarm_plan:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult, RouteResult
 from simulated.call import Call
 
 
@@ -20,3 +20,9 @@ def swarm_requirements(call: Call) -> Json:
         call.host["programs"] = sorted([*present, *missing])
     problems = [f"{name} is not installed" for name in missing]
     return encode(RequirementsResult(changed=bool(missing), problems=problems, packages=missing))
+
+
+def swarm_route_info(call: Call) -> Json:
+    """A simulated host reaches every repository, once it has restic."""
+    assert "restic" in call.host["programs"]
+    return encode(RouteResult(exists=True))

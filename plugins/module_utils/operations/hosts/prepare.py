@@ -8,10 +8,12 @@ from __future__ import annotations
 import functools
 import os
 import sys
+from pathlib import Path
 
 from ...errors import DaemonFailed, MissingLibrary, PermissionDenied, Refused, SwarmError
 from ...host import environment_builder, private_environment
 from ...host.daemon import Daemon
+from ...host.disk import replace_file
 from ...host.library_probe import MISSING
 from ...host.packages import PackageManager, package_manager
 from ...host.requirements import REQUIREMENTS, RESTIC_REMEDY, described, find_program, program_problems, restic_problem
@@ -20,6 +22,7 @@ from ...module import Host
 from ...results.requirements import RequirementsResult
 
 _ATTEMPTED = "prepare this host"
+RESTIC = Path("/usr/local/bin/restic")
 
 
 def is_distribution_python() -> bool:
@@ -44,8 +47,12 @@ class Preparation:
             problems=described({**libraries, **programs}),
             environment=str(private_environment.location()) if has_environment else None,
             limitations=limitations(),
+            machine=os.uname().machine,
         )
         self._host.report(self._result)
+        if "restic" in programs and self._host.params["restic_file"]:
+            self._install_restic(self._host.params["restic_file"])
+            del programs["restic"]
         programs = self._install_programs(programs)
         if self._method != "venv" and not uses_environment:
             libraries = self._install_libraries(libraries)
@@ -58,13 +65,33 @@ class Preparation:
         if libraries or programs:
             cause = "; ".join(described({**libraries, **programs}))
             remedy = "Enable a repository with working packages (on Enterprise Linux: EPEL), or install them by hand"
-            if programs.get("restic", MISSING) != MISSING:
+            if programs.get("restic") == MISSING:
+                remedy += ". For restic's own release, add -e prepare_restic=official"
+            elif "restic" in programs:
                 remedy = RESTIC_REMEDY if len(programs) + len(libraries) == 1 else f"{remedy}. {RESTIC_REMEDY}"
             if libraries:
                 remedy += ". For the libraries, prepare_method=auto uses a virtual environment instead"
             raise MissingLibrary(_ATTEMPTED, cause, remedy, requirements=[*libraries, *programs])
         self._install_recommended()
         return self._result
+
+    def _install_restic(self, source: str) -> None:
+        """It is tried in its final directory, because temporary ones may be mounted noexec."""
+        self._begin_change()
+        if not self._host.check:
+            candidate = RESTIC.with_name(".restic.new")
+            try:
+                replace_file(candidate, Path(source).read_bytes())
+                candidate.chmod(0o755)
+                dummy, printed, errors = self._host.run(["env", str(candidate), "version"])
+                if problem := restic_problem(printed or errors):
+                    remedy = f"Give restic 0.14 or newer for Linux on {self._result.machine}"
+                    raise Refused(_ATTEMPTED, f"the given restic {problem}", remedy)
+                candidate.replace(RESTIC)
+            finally:
+                candidate.unlink(missing_ok=True)
+        self._result.restic = str(RESTIC)
+        self._report_change()
 
     def _install_recommended(self) -> None:
         for name in (each for each in self._host.params["recommended_programs"] if not find_program(each)):

@@ -139,7 +139,7 @@ class _Page:
         lost = _extra_variable("restore_lost_managers", ",".join(node.address for node in self._managers))
         yield 'restore() { play quorate.swarm.restore "$@" -e restore_move_address=true \\'
         yield f"  {lost}; }}"
-        yield "play quorate.swarm.prepare"
+        yield "play quorate.swarm.prepare  # if restic is too old, add -e prepare_restic=official"
         sources = list(self._archive_sources())
         if self._site.repositories:
             yield "play quorate.swarm.list_backups"

@@ -130,7 +130,10 @@ def _forward(connection: t.Any, socket: str, direction: str, address: str, port:
     raise Refused(
         "reach the directory of swarm_data_repository from this node",
         "its sshd refuses to forward a port",
-        "Set AllowTcpForwarding to yes or remote there, or use a repository that the nodes reach by themselves",
+        "See sshd -T for AllowTcpForwarding and DisableForwarding, and the key in authorized_keys for restrict. For a narrow "
+        "exception, end sshd_config with these lines and reload sshd: Match User USER; DisableForwarding no; "
+        f"AllowTcpForwarding remote; PermitListen {LOOPBACK}:*; AllowAgentForwarding no; AllowStreamLocalForwarding no; "
+        "X11Forwarding no. Or use a backend such as S3, which the nodes reach by themselves",
     )
 
 

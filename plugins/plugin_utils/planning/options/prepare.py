@@ -14,3 +14,5 @@ class PrepareOptions:
     method: t.Literal["auto", "packages", "venv"] = "auto"
     programs: list[str] = dataclasses.field(default_factory=list)
     wheels: str = ""
+    restic: str = ""
+    restic_sha256: str = ""

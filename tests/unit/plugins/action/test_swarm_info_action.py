@@ -188,7 +188,7 @@ def test_a_failure_names_what_the_operator_types() -> None:
 def test_each_module_that_runs_on_a_host_has_this_plugin() -> None:
     routing = yaml.safe_load((COLLECTION / "meta/runtime.yml").read_text())["plugin_routing"]["modules"]
     own = {path.stem for path in COLLECTION.glob("plugins/action/*.py")}
-    without_settings = {"swarm_requirements", "swarm_restic_archive", "swarm_restic_fetch"}
+    without_settings = {"swarm_restic_archive", "swarm_restic_fetch"}
     assert (
         set(routing) | without_settings == {path.stem for path in COLLECTION.glob("plugins/modules/swarm_*.py")} - own
     )
@@ -198,6 +198,7 @@ def test_each_module_that_runs_on_a_host_has_this_plugin() -> None:
         "swarm_data_files_info",
         "swarm_data_restore",
         "swarm_data_verify",
+        "swarm_route_info",
     ):
         assert routing.pop(name) == {"action_plugin": "quorate.swarm.swarm_data_backup"}
     assert {entry["action_plugin"] for entry in routing.values()} == {"quorate.swarm.swarm_info"}

@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Get the restic binary that prepare installs on a node. Only the controller downloads."""
+
+from __future__ import annotations
+
+import bz2
+import hashlib
+import http.client
+import urllib.request
+from pathlib import Path
+
+from ansible.module_utils import urls
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+
+RELEASE = "https://github.com/restic/restic/releases/download/v0.18.1/restic_0.18.1_linux_{}.bz2"
+CHECKSUMS = {
+    "amd64": "680838f19d67151adba227e1570cdd8af12c19cf1735783ed1ba928bc41f363d",
+    "arm64": "87f53fddde38764095e9c058a3b31834052c37e5826d2acf34e18923c006bd45",
+}
+#: restic's name for each machine of uname.
+_ARCHITECTURES = {
+    "x86_64": "amd64",
+    "aarch64": "arm64",
+    "armv6l": "arm",
+    "armv7l": "arm",
+    "i686": "386",
+    **{name: name for name in ("ppc64le", "riscv64", "s390x")},
+}
+_ATTEMPTED = "get the restic of prepare_restic"
+_BY_HAND = "Download restic yourself, and set prepare_restic to its path on the controller"
+
+
+def fetch_restic(source: str, sha256: str, machine: str) -> bytes:
+    """Return the binary for `official`, a URL or a path. Raises Refused."""
+    sha256 = sha256.strip().lower().removeprefix("sha256:")
+    if source == "official":
+        if machine not in _ARCHITECTURES:
+            raise Refused(_ATTEMPTED, f"no release is known for the machine {machine}", _BY_HAND)
+        architecture = _ARCHITECTURES[machine]
+        source, sha256 = RELEASE.format(architecture), sha256 or CHECKSUMS.get(architecture, "")
+    is_url = source.startswith(("https://", "http://"))
+    if is_url and not sha256:
+        remedy = "Set prepare_restic_sha256 to that of the file, which the release's SHA256SUMS has"
+        raise Refused(_ATTEMPTED, "a download needs a checksum", remedy)
+    try:
+        content = _download(source) if is_url else Path(parse_path(source)).read_bytes()
+        found = hashlib.sha256(content).hexdigest()
+        if sha256 and found != sha256:
+            raise Refused(_ATTEMPTED, f"its SHA-256 is {found}, not {sha256}", "Check the source and the checksum")
+        return bz2.decompress(content) if content.startswith(b"BZh") else content
+    except (OSError, ValueError, http.client.HTTPException, urls.ConnectionError) as error:
+        raise Refused(_ATTEMPTED, str(error), _BY_HAND) from None
+
+
+def _download(url: str) -> bytes:
+    with urls.open_url(url, timeout=60, use_proxy=bool(urllib.request.getproxies_environment())) as response:
+        return bytes(response.read())

@@ -1,0 +1,33 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""prepare on a host with a narrow secure_path, an old restic and an sshd that forwards nothing."""
+
+from __future__ import annotations
+
+import re
+
+from helpers.data import failure_of
+
+HARDEN = """set -e
+useradd -m admin; cp -r /root/.ssh /home/admin; chown -R admin /home/admin; echo 127.0.1.1 m1 >>/etc/hosts
+printf 'admin ALL=(ALL) NOPASSWD: ALL\\nDefaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin\\n' >/etc/sudoers.d/admin
+printf '#!/bin/sh\\necho restic 0.12.1\\n' >/usr/bin/restic
+echo DisableForwarding yes >>/etc/ssh/sshd_config; systemctl reload ssh
+docker run --rm -v notes:/data busybox sh -c 'date >/data/note'
+"""
+
+
+def test_following_its_advice_leads_to_a_backup(lab_factory, playbook, tmp_path):
+    lab = lab_factory(managers=1, workers=0)
+    host, binary = lab.host("m1"), tmp_path / "restic"
+    binary.write_bytes((host.disk / "usr/bin/restic").read_bytes())
+    host.run(HARDEN)
+    site = {"swarm_data_repository": str(tmp_path / "data"), "swarm_data_select": "all", "ansible_user": "admin"}
+    refusal = failure_of(playbook(lab, "prepare", {**site, "prepare_restic": str(binary)}, check_rc=False))
+    assert (host.disk / "usr/local/bin/restic").read_bytes() == binary.read_bytes()
+    exception = re.search(r"Match User.*?X11Forwarding no", refusal)[0].replace("USER", "admin").replace("; ", "\n")
+    host.run("cat >>/etc/ssh/sshd_config; systemctl reload ssh", input=f"{exception}\n")
+    assert "no data repository yet" in playbook(lab, "prepare", site).stdout and not (tmp_path / "data").exists()
+    assert "volume notes of m1" in playbook(lab, "backup_data", site).stdout
+    assert "restic reaches the data repository" in playbook(lab, "prepare", site).stdout

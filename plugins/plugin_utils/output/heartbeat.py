@@ -17,6 +17,7 @@ import ssl
 import time
 from urllib.error import HTTPError, URLError
 from urllib.parse import SplitResult, parse_qsl, unquote, urlencode, urlsplit
+from urllib.request import getproxies_environment
 
 from ansible.module_utils import urls
 
@@ -111,6 +112,7 @@ class Monitor:
                 url_password=unquote(self.url.password or ""),
                 force_basic_auth=True,
                 use_netrc=False,
+                use_proxy=bool(getproxies_environment()),  # asking macOS for its proxies crashes a forked worker
                 follow_redirects="none",  # the new address may lack the part that reports a failure
                 timeout=TIMEOUT,
             ) as response:

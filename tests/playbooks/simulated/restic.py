@@ -12,6 +12,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying
 
 
 class Restic:
@@ -99,3 +100,4 @@ class Restic:
 def install():
     """Let the controller use it in this process."""
     repository.ResticProgram = Restic
+    copying.require_readable = lambda copy: None  # rclone cannot serve a simulated repository

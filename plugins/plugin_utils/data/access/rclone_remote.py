@@ -19,6 +19,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server i
 #: The remote backends that can be translated.
 BACKENDS = ("s3", "sftp", "rclone")
 _REMOTE = "backend"
+_KEY_FILE = "RCLONE_CONFIG_BACKEND_KEY_FILE"
+#: The exit status of rclone for a missing directory.
+_NOT_FOUND = 3
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
@@ -27,6 +30,7 @@ class Remote:
 
     path: str
     environment: dict[str, str]
+    keys: t.Sequence[str] = ()  #: the key files that ssh would try. The empty one stands for the agent
 
 
 def remote_of(repository: Repository, name: str) -> Remote:
@@ -34,12 +38,36 @@ def remote_of(repository: Repository, name: str) -> Remote:
     place, environment = repository.address(name).partition(":")[2], repository.controller_environment
     if repository.backend == "rclone":
         return Remote(place, environment)
-    path, settings = _s3_remote(place, environment) if repository.backend == "s3" else _sftp_remote(place)
+    keys: list[str] = []
+    if repository.backend == "s3":
+        path, settings = _s3_remote(place, environment)
+    else:
+        path, settings, keys = _sftp_remote(place)
     variables = {f"RCLONE_CONFIG_{_REMOTE}_{key}".upper(): value for key, value in settings.items()}
     environment.pop("AWS_CA_BUNDLE", None)  # restic ignores it, and rclone 1.60 does not start with it
     if authority := environment.get("RESTIC_CACERT"):
         variables["RCLONE_CA_CERT"] = authority
-    return Remote(f"{_REMOTE}:{path}", {**without_rclone_settings(environment), **variables})
+    return Remote(f"{_REMOTE}:{path}", {**without_rclone_settings(environment), **variables}, keys)
+
+
+def with_working_key(remote: Remote) -> Remote:
+    """rclone before 1.64 tries only one key file or the agent. If none works, its error with the last one is reported."""
+    for key in remote.keys:
+        remote = dataclasses.replace(remote, environment={**remote.environment, _KEY_FILE: key})
+        if key == remote.keys[-1] or _logs_in(remote):
+            break
+    return remote
+
+
+def _logs_in(remote: Remote) -> bool:
+    command = ["rclone", "lsf", "--retries=1", "--low-level-retries=1", "--", remote.path]
+    try:
+        done = subprocess.run(
+            command, env=remote.environment, stdin=subprocess.DEVNULL, capture_output=True, timeout=30, check=False
+        )
+    except (OSError, subprocess.TimeoutExpired):
+        return False
+    return done.returncode in (0, _NOT_FOUND)
 
 
 def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[str, str]]:
@@ -56,8 +84,8 @@ def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[
     return url.path.lstrip("/"), settings
 
 
-def _sftp_remote(place: str) -> tuple[str, dict[str, str]]:
-    """The path and the settings for rclone. restic runs ssh, so its configuration says how to log in."""
+def _sftp_remote(place: str) -> tuple[str, dict[str, str], list[str]]:
+    """The path, the settings and the keys for rclone. restic runs ssh, so its configuration says how to log in."""
     if place.startswith("//"):
         url = urllib.parse.urlsplit(place)
         user, host, path = url.username, url.hostname or "", url.path[1:]
@@ -71,11 +99,11 @@ def _sftp_remote(place: str) -> tuple[str, dict[str, str]]:
     settings.update(shell_type="none", disable_hashcheck="true")
     settings["ssh"] = " ".join(["ssh", *options, host])  # rclone 1.64 runs this. Older ones need the other settings
     keys = _existing(config.get("identityfile", ()))
-    if keys and not os.environ.get("SSH_AUTH_SOCK"):
-        settings["key_file"] = keys[0]
+    if os.environ.get("SSH_AUTH_SOCK"):
+        keys.append("")
     if known_hosts := _existing(" ".join(config.get("userknownhostsfile", ())).split()):
         settings["known_hosts_file"] = known_hosts[0]
-    return path, settings
+    return path, settings, keys
 
 
 def _ssh_configuration(arguments: t.Sequence[str]) -> dict[str, list[str]]:

@@ -13,7 +13,7 @@ import secrets
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import rclone_remote, rest_relay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import without_damaged_index
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
@@ -48,9 +48,24 @@ def relaying(repository: Repository, password: str) -> t.Iterator[Server]:
             relay.last_error = rclone.last_error
 
 
+def require_readable(repository: Repository) -> None:
+    """Read a repository's config as a node would. The relay is another client than restic. Raises SwarmError and OSError."""
+    attempted, password = "read it through the relay, as a restore would", secrets.token_hex(16)
+    remedy = "Correct this, or give the nodes read-only credentials as node_environment"
+    if repository.backend == "sftp":
+        remedy = "Install rclone 1.64 or newer on the controller: older ones ignore most of the SSH configuration"
+    try:
+        with relaying(repository, password) as relay:
+            status = rest_relay.status_of_config(relay.port, password)
+    except CopyFailed as error:
+        raise CopyFailed(attempted, error.cause, remedy) from error
+    if status != 200:
+        raise CopyFailed(attempted, relay.last_error or f"the storage answered HTTP {status}", remedy)
+
+
 def _start_rclone(stack: contextlib.ExitStack, repository: Repository, password: str) -> Server:
     if repository.local_path:
         path = stack.enter_context(without_damaged_index(Path(repository.local_path, VOLUMES)))
         return stack.enter_context(serving(path, password))
-    remote = rclone_remote.remote_of(repository, VOLUMES)
+    remote = rclone_remote.with_working_key(rclone_remote.remote_of(repository, VOLUMES))
     return stack.enter_context(serving(remote.path, password, remote.environment))

@@ -42,6 +42,13 @@ def serving(address: str, password: str, environment: t.Mapping[str, str]) -> t.
             thread.join()
 
 
+def status_of_config(port: int, password: str) -> int:
+    """The HTTP status with which a relay answers the first request of restic. Raises OSError."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=2 * _TIMEOUT)) as connection:
+        connection.request("GET", "/config", headers={"Authorization": _basic(USER, password)})
+        return connection.getresponse().status
+
+
 def _basic(user: str, password: str) -> str:
     return f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}"
 
@@ -59,10 +66,11 @@ class _Relay(http.server.ThreadingHTTPServer):
         self.login = _basic(*login) if any(login) else ""
         self.expected = _basic(USER, password)
         tls = ssl.create_default_context(cafile=environment.get("RESTIC_CACERT") or environment.get("SSL_CERT_FILE"))
+        tls.verify_flags &= ~ssl.VERIFY_X509_STRICT  # since Python 3.13, it refuses private CAs that restic accepts
         if certificate := environment.get("RESTIC_TLS_CLIENT_CERT"):
             tls.load_cert_chain(certificate)
         is_loopback = parts.hostname in ("127.0.0.1", "::1", "localhost")  # restic uses no proxy for these
-        proxy = urllib.request.ProxyHandler({} if is_loopback else None)
+        proxy = urllib.request.ProxyHandler({} if is_loopback else urllib.request.getproxies_environment())
         self.opener = urllib.request.build_opener(proxy, urllib.request.HTTPSHandler(context=tls))
         super().__init__(("127.0.0.1", 0), _Handler)
         self.status = Server(self.server_port)

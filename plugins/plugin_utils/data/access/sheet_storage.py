@@ -30,7 +30,7 @@ def place_sheet(repository: Repository, cluster_id: str, sheet: str) -> str:
         if repository.local_path:
             write_sheet(Path(repository.local_path), cluster_id, sheet)
         elif repository.backend in rclone_remote.BACKENDS and shutil.which("rclone"):
-            _upload(rclone_remote.remote_of(repository, name), sheet)
+            _upload(rclone_remote.with_working_key(rclone_remote.remote_of(repository, name)), sheet)
         else:
             return f"Recovery sheet: {inside}"
     except (OSError, SwarmError) as error:

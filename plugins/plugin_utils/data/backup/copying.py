@@ -31,6 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay im
     can_relay,
     relay_refusal,
     relaying,
+    require_readable,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import COPIES, copies_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
@@ -135,6 +136,7 @@ class _Update:
             if batch and not self._damage.spreads:
                 self._copy(batch)
         self._note_gaps()
+        self._check_route()
         if self._damage:
             self._outcome.lines.append(f"WARNING: {self._damage.describe(self._target.repository)}")
             self._outcome.problems.append(SEE_REPORT)
@@ -143,6 +145,12 @@ class _Update:
             self._outcome.lines.append(line)
         if self._outcome.copied and not self._outcome.problems:
             self._apply_retention()
+
+    def _check_route(self) -> None:
+        copy = self._target.repository
+        if not copy.nodes and can_relay(copy):
+            with _noted(self._outcome):
+                require_readable(copy)
 
     def _missing(self) -> list[ListedPoint]:
         """Newest first. A point that retention would remove at once is left out."""

@@ -97,3 +97,12 @@ def test_the_forms_of_addresses_in_restics_manual_are_translated_for_rclone(addr
     remote = remote_of(Repository.parse({"repository": address, "password": "p"}), "volumes")
     assert remote.path == f"backend:{path}"
     assert {name: remote.environment.get(f"RCLONE_CONFIG_BACKEND_{name}") for name in settings} == settings
+
+
+def test_a_copy_that_the_relay_cannot_read_does_not_count_as_checked(tmp_path, monkeypatch):
+    main = unpacked(tmp_path)
+    monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
+    (tmp_path / "rclone").symlink_to(shutil.which("false"))
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    (problem,) = update(main, "a swarm without points", str(tmp_path / "copy"), tmp_path).problems
+    assert "as a restore would: rclone has ended" in problem

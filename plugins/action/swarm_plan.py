@@ -62,6 +62,11 @@ class ActionModule(ActionBase):
         result: Json = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         operation = args["operation"]
+        if "mitogen" in ansible_internals.strategy_of(self):
+            raise AnsibleActionFail(
+                f"Could not plan {operation}: Mitogen cannot run the modules of this collection. "
+                "Add 'strategy: linear' to this play."
+            )
         phase = find_phase(operation, args["phase"])
         settings = CompatSettings.of(self, task_vars)
         try:

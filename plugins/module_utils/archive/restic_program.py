@@ -38,6 +38,8 @@ _LOCK_WAIT = 300
 INCOMPLETE = 3
 #: Snapshot IDs for one command: 130 kB, which is half of the smallest limit for arguments (macOS).
 _IDS_AT_ONCE = 2000
+#: Two lines of a Go stack trace, which would push the cause out of a message.
+_STACK_FRAME = re.compile(r"^\S+\n\t\S+\.(?:go|s):\d+.*$", re.MULTILINE)
 #: restic prints this before it reports a signal.
 _ERASE_LINE = "\x1b[2K"
 #: Names of variables whose values nobody may see, such as `AWS_SECRET_ACCESS_KEY`.
@@ -112,7 +114,7 @@ def masked(message: str, environment: t.Mapping[str, str]) -> str:
     for name, value in environment.items():
         if value and _SECRET.search(name):
             message = message.replace(value, "***")
-    return without_credentials(" ".join(message.replace(_ERASE_LINE, "").split()))
+    return without_credentials(" ".join(_STACK_FRAME.sub("", message).replace(_ERASE_LINE, "").split()))
 
 
 def _timed_out(verb: str, status: int, text: str, cause: str) -> SwarmError:
@@ -133,6 +135,8 @@ def failure(verb: str, status: int, text: str, *, has_vanished: bool = False) ->
         remedy = "Use the password of this repository"
     elif "unsupported repository version" in low:
         remedy = "Install restic 0.14 or newer on this host, and no older than the one that created the repository"
+    elif verb == "forget" and status == INCOMPLETE:
+        remedy = "Remove the keep rules if the storage is append-only"
     elif "unable to create lock" in low:
         remedy = "A backup needs write access to the repository"
     elif "unable to open config file" in low or status == 10:

@@ -310,7 +310,9 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         ]
     summary.lines += [f"Skipped {line}" for line in point.skipped]
     opened = play.outcome("opened", OpenedRepository, new.manager).read_as(OpenedRepository)
-    if opened.changed and not play.check:
+    if play.check:
+        summary.lines.append(f"Will {'create' if opened.changed else 'use'} the repository {opened.place.label}")
+    elif opened.changed:
         summary.lines.append("Created a new repository. If you expected earlier points, check swarm_data_repository")
     notes = [
         *opened.notes,

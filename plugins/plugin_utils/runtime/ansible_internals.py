@@ -78,11 +78,18 @@ def play_handlers(task: t.Any) -> list[t.Any]:
     return [*play.compile_roles_handlers(), *play.handlers]
 
 
-def nonlinear_strategy(plugin: t.Any) -> str:
-    """Return the strategy of the task's play; empty if it is linear or derived from it, such as debug."""
+def strategy_of(plugin: t.Any) -> str:
+    """Return the name of the strategy of the task's play."""
     if getattr(plugin._task, "_parent", None) is None:  # a task outside any play
         return ""
-    name = str(plugin._templar.template(plugin._task.get_play().strategy))
+    return str(plugin._templar.template(plugin._task.get_play().strategy))
+
+
+def nonlinear_strategy(plugin: t.Any) -> str:
+    """The same; empty if it is linear or derived from it, such as debug."""
+    name = strategy_of(plugin)
+    if not name:
+        return ""
     ancestors = strategy_loader.get(name, class_only=True).__mro__
     # Not issubclass(): Ansible loads a plugin again for each spelling of its name.
     return "" if any(ancestor.__module__.endswith(".strategy.linear") for ancestor in ancestors) else name

@@ -4,7 +4,8 @@
 #   export SWARM_SSH_KEY="$(cat id_ed25519)" SWARM_VAULT_PASSWORD=... SWARM_NOTIFY_URL=...
 #   export SWARM_HEARTBEAT_BACKUP=... SWARM_HEARTBEAT_BACKUP_DATA=... SWARM_HEARTBEAT_VERIFY_DATA=...  # optional
 #   ansible-playbook controller/configure.yml
-# Existing secrets are not overwritten. Change them in AWX.
+# Existing secrets are not overwritten. Change them in AWX. But if a public field of a credential differs from this
+# file, such as its user or host, the whole credential is reset.
 
 - name: Configure the swarm operations in AWX
   hosts: localhost

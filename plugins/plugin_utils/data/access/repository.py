@@ -273,7 +273,13 @@ def _limit(given: t.Mapping[str, t.Any], key: str, attempted: str) -> int:
 def _location(given: t.Mapping[str, t.Any], attempted: str) -> str:
     """The absolute path of a directory, or the address of a backend."""
     if "directory" in given:
-        return parse_path(given["directory"])
+        path = parse_path(given["directory"])
+        if re.search(r"\s[#;]", path) and not os.path.exists(path):
+            remedy = (
+                "In an INI inventory, put the comment on a line of its own. If it is no comment, create the directory"
+            )
+            raise Refused(attempted, f"the path {path!r} seems to end with a comment", remedy)
+        return path
     if "repository_file" in given:
         text = _read(Path(parse_path(given["repository_file"])), "Correct repository_file")
     elif location_keys(given) == ["RESTIC_REPOSITORY"]:

@@ -169,3 +169,11 @@ def test_a_timeout_that_is_given_still_limits_the_whole_transfer():
     given = {"repository": "s3:host/bucket", "password": "x", "timeout": 60}
     assert Repository.parse(given).stall_timeout == 0
     assert Repository.parse({**given, "stall_timeout": "30"}).stall_timeout == 30
+
+
+def test_a_comment_is_not_taken_for_a_new_directory(tmp_path):
+    path = tmp_path / "data  # note"
+    with pytest.raises(Refused, match="seems to end with a comment"):
+        Repository.parse(str(path))
+    path.mkdir()
+    assert Repository.parse(str(path)).location == str(path)

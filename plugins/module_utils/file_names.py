@@ -27,3 +27,5 @@ REQUIRED = {
 }
 #: What would happen to a manager without any WAL segment (likewise; no error is logged).
 NO_WAL = "an engine would come up active with an empty swarm"
+#: In the data root, beside the state directory.
+NETWORK_DATABASE = "network/files/local-kv.db"

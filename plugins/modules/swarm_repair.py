@@ -122,7 +122,7 @@ damage:
   contains:
     kind:
       description:
-        - V(raft_log), V(snapshot), V(task_database), V(state_file), V(certificate), V(key) or V(engine).
+        - V(raft_log), V(snapshot), V(task_database), V(network_database), V(state_file), V(certificate), V(key) or V(engine).
         - Since 1.1.0 also V(rolled_back), for an intact raft log that lacks entries which this manager has acknowledged.
       type: str
     message: {description: What is wrong., type: str}

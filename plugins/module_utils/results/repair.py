@@ -12,7 +12,15 @@ from .backup_info import RaftMember
 from .steps import Step
 
 DamageKind = t.Literal[
-    "raft_log", "snapshot", "rolled_back", "task_database", "state_file", "certificate", "key", "engine"
+    "raft_log",
+    "snapshot",
+    "rolled_back",
+    "task_database",
+    "network_database",
+    "state_file",
+    "certificate",
+    "key",
+    "engine",
 ]
 #: `none`: nothing is damaged. `in_place`: files are replaced while the engine runs. `restart`: likewise, then the
 #: engine restarts. `alone`: a repaired copy is swapped in, and leads the swarm alone. `replicate`: the raft store must

@@ -13,7 +13,7 @@ import typing as t
 from ...address import host_of
 from ...engine.client import PATIENT
 from ...errors import BadArchive, MissingLibrary, Refused, SwarmError, Unreachable, Unsettled, WrongKey
-from ...file_names import DOCKER_STATE, NO_WAL, TASK_DATABASE, WAL
+from ...file_names import DOCKER_STATE, NETWORK_DATABASE, NO_WAL, TASK_DATABASE, WAL
 from ...host.journal import is_of_swarm
 from ...module import Host
 from ...raft import store as raft_store
@@ -86,6 +86,7 @@ class Diagnosis:
         if not self.stored.role:
             return
         self.damage = [*files.file_damage(self.stored), *self._task_database_damage(), *self._key_damage()]
+        self.damage += self._network_database_damage()
         if self.stored.role == "manager":
             self.damage += self._store_damage() or self._rollback_damage()
         self.discards_tasks = any(damage.kind == "task_database" for damage in self.damage)
@@ -105,6 +106,11 @@ class Diagnosis:
     @property
     def has_damaged_store(self) -> bool:
         return any(damage.is_in_store for damage in self.damage)
+
+    @property
+    def has_intact_state(self) -> bool:
+        """Whether only the engine or its caches are damaged, so that no start can harm the swarm."""
+        return all(damage.kind in ("engine", "task_database", "network_database") for damage in self.damage)
 
     @property
     def is_decoded(self) -> bool:
@@ -153,6 +159,13 @@ class Diagnosis:
             yield Damage("task_database", f"{path} has grown to {size} MiB", repair)
         elif cause := task_database_damage(path):
             yield Damage("task_database", f"{path} is corrupt: {cause}", repair)
+
+    def _network_database_damage(self) -> t.Iterator[Damage]:
+        """It has the format of the task database, and an engine panics over it with the same words."""
+        path = self._host.state.path.parent / NETWORK_DATABASE
+        if not self.is_loaded and (cause := task_database_damage(path)):
+            repair = "set it aside; local networks that you have created on this host must be created again"
+            yield Damage("network_database", f"{path} is corrupt: {cause}", repair)
 
     def _key_damage(self) -> t.Iterator[Damage]:
         key = self.stored.key

@@ -389,7 +389,10 @@ overlay:
         tasks: {description: "C(service), C(address) and C(created) of each task that runs here.", type: list, elements: dict}
         unannounced: {description: "C(id) and C(service) of each task that runs here, but gets no traffic.", type: list, elements: dict}
         mtu: {description: Its MTU., type: int}
-        paths: {description: "For each probed node, its C(address) and the C(largest) packet that it answered.", type: list, elements: dict}
+        paths:
+          description: For each probed node, its C(address), the C(largest) packet that it answered, and whether it answered C(tcp).
+          type: list
+          elements: dict
         names: {description: "For each C(service), whether its name C(resolves), and the addresses of its C(tasks).", type: list, elements: dict}
     absent:
       description: The nodes that should be gossip peers, but are not.
@@ -428,6 +431,7 @@ state_directory:
     exists: {description: Whether it contains swarm state., type: bool}
     size: {description: "Size in bytes, excluding files that a backup skips.", type: int}
     free: {description: Free bytes on its file system., type: int}
+    free_inodes: {description: Those of its file system. Null if that has no limit., type: int, version_added: 1.2.0}
     snapshot_size: {description: Size of the newest raft snapshot in bytes; 0 without one., type: int}
     certificate_valid_from: {description: "When the node certificate becomes valid, in UTC.", type: str}
     certificate_expires: {description: "When the node certificate expires, in UTC.", type: str}
@@ -515,6 +519,18 @@ unused_states:
   elements: str
   sample: [/var/lib/docker/swarm]
   version_added: 1.1.0
+symptoms:
+  description: What only this node sees of its tasks, with O(gather=errors).
+  returned: success
+  type: dict
+  version_added: 1.2.0
+  contains:
+    crashes:
+      description: The task containers that exited with an error in the last hour, with C(task), C(started), C(status) and C(out_of_memory).
+      type: list
+      elements: dict
+    covered_mounts: {description: "By task ID, its bind mounts that a later mount on the host has covered.", type: dict}
+    ip_forward: {description: Whether the kernel forwards IPv4 packets. Null for a remote engine., type: bool}
 unattached_containers:
   description:
     - The engine's error for each standalone container on an overlay network that its restart policy has failed to start,

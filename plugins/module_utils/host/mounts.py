@@ -52,8 +52,9 @@ def mount_origins() -> dict[Path, tuple[str, str, Path]]:
 class Mounts:
     """The mounts of this host when the object was made (proc_pid_mountinfo(5)). Paths must have no symbolic links."""
 
-    def __init__(self) -> None:
-        self._all = _read_table()
+    def __init__(self, table: Path | None = None) -> None:
+        """`table` is that of another process."""
+        self._all = _read_table(table)
         known = {mount.id for mount in self._all}
         self._children: dict[tuple[str, Path], _Mount] = {}
         self._points_below: dict[Path, list[Path]] = collections.defaultdict(list)
@@ -67,6 +68,12 @@ class Mounts:
         """What a program reads that walks the tree: the tree itself, and everything that is mounted below it."""
         return [self._extent(path) for path in (tree, *self._points_below.get(tree, ()))]
 
+    def covered_extents(self, path: Path) -> set[Extent]:
+        """What a path showed before other file systems were mounted on it or above it."""
+        above = (mount for mount in self._all if is_within(path, mount.point))
+        shown = {Extent(each.source.device, each.source.path / path.relative_to(each.point)) for each in above}
+        return shown - {self._extent(path)}
+
     def _extent(self, path: Path) -> Extent:
         """Follow the path from the root as the kernel does: a mount hides those that were made before below its point."""
         mount = _Mount("", "", Extent("", Path("/")), Path("/"))  # the table of a chroot may lack the root
@@ -76,8 +83,8 @@ class Mounts:
         return Extent(mount.source.device, mount.source.path / path.relative_to(mount.point))
 
 
-def _read_table() -> list[_Mount]:
-    return [_parse(line) for line in MOUNT_TABLE.read_bytes().splitlines()]
+def _read_table(table: Path | None = None) -> list[_Mount]:
+    return [_parse(line) for line in (table or MOUNT_TABLE).read_bytes().splitlines()]
 
 
 def _parse(line: bytes) -> _Mount:

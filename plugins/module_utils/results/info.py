@@ -262,6 +262,7 @@ class StateDirectoryInfo:
     managers: list[RemoteManager] = dataclasses.field(default_factory=list)
     rejoin: UnfinishedRejoin | None = None
     problems: list[str] = dataclasses.field(default_factory=list)
+    free_inodes: int | None = None  #: None if the file system has no such limit
 
 
 @dataclasses.dataclass(frozen=True)
@@ -317,6 +318,26 @@ class ClockInfo:
 
 
 @dataclasses.dataclass(frozen=True)
+class Crash:
+    """A task's container that has exited with an error within the last hour."""
+
+    task: str  #: ID
+    started: str
+    status: int
+    out_of_memory: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class SymptomsInfo:
+    """What only a node sees of its tasks."""
+
+    crashes: list[Crash] = dataclasses.field(default_factory=list)
+    #: By task ID, its bind mounts over which another file system has been mounted since its start.
+    covered_mounts: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    ip_forward: bool | None = None
+
+
+@dataclasses.dataclass(frozen=True)
 class SwarmInfo:
     """A field is None if it was not gathered or could not be read."""
 
@@ -352,4 +373,5 @@ class SwarmInfo:
     clock: ClockInfo | None = None
     applications: ApplicationsInfo | None = None
     overlay: OverlayInfo | None = None
+    symptoms: SymptomsInfo | None = None
     changed: bool = False

@@ -29,6 +29,7 @@ class PathProbe:
 
     address: str  #: the node's data path address
     largest: int | None  #: bytes of the largest IP packet that was answered; 0 if none was
+    tcp: bool | None = None  #: whether it answers TCP too; tested only if it has answered an echo request
 
 
 @dataclasses.dataclass(frozen=True)

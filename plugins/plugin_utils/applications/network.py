@@ -171,6 +171,22 @@ def _packet_problems(seen: Observation, views: Views, joining: t.Container[str])
     yield from (_mtu_too_large(links) for dummy, links in sorted(too_large.items()))
 
 
+def tcp_problems(seen: Observation) -> t.Iterator[Problem]:
+    """The networks that carry echo requests, but no TCP. No operation causes that, so only health asks."""
+    dead = collections.defaultdict(list)
+    for view, network, others in Views(seen.swarm.infos).pairs():
+        silent = {path.address for path in network.paths or () if path.tcp is False}
+        for other in (each for each in others if each.data_path_address in silent):
+            dead[network.name].append(_Link(view, other, network, 0))
+    remedy = (
+        "The usual cause is the checksum offload of VMware's vmxnet3. Switch it off on these hosts, also for the next boot: "
+        "ethtool -K INTERFACE tx-checksum-ip-generic off. Otherwise look for a firewall that inspects VXLAN"
+    )
+    for dummy, links in sorted(dead.items()):
+        message = f"pings cross the overlay network, but TCP does not, from {abridged(link.name for link in links)}"
+        yield _link_problem("overlay_tcp_blocked", links, message, remedy)
+
+
 def _link_problem(kind: str, links: t.Sequence[_Link], message: str, remedy: str) -> Problem:
     hosts = tuple(sorted({end.host for link in links for end in (link.source, link.target)}))
     return Problem(kind, links[0].network.name, message, remedy, "warning", hosts=hosts, broken=len(links))

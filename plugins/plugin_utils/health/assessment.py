@@ -29,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import
     nodes,
     overrides,
     services,
+    sick_services,
     unlock_keys,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
@@ -67,7 +68,13 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     engines.check_known_defects,
     network.check_ingress,
     network.check_host_networking,
+    network.check_forwarding,
+    network.check_subnets,
     services.check_tasks,
+    sick_services.check_revived_containers,
+    sick_services.check_covered_mounts,
+    sick_services.check_crashes,
+    sick_services.check_updates,
     services.check_stuck_tasks,
     jobs.check_unclear_jobs,
     services.check_left_data,

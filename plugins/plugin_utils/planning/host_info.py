@@ -24,6 +24,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome imp
 SILENT_STATES = ("unreachable", "failed")
 #: What Ansible's ssh connection says, and what sudo itself says on a local one.
 _BECOME_PASSWORD = re.compile(r"(Missing|Incorrect) \w+ password|sudo: a password is required")
+_NO_SPACE = re.compile(r"No space left on device|No usable temporary directory")
+FREE_SPACE_SAFELY = (
+    "To free space safely, run journalctl --vacuum-size=100M and docker builder prune, and truncate large *-json.log files. "
+    "Do not prune volumes or images, which may be the only copies, and delete nothing in the swarm's state directory"
+)
 _STATE_DESCRIPTIONS = {
     "unreachable": "the host cannot be reached",
     "daemon_down": "its engine is down",
@@ -86,6 +91,9 @@ class HostInfo:
     @property
     def why(self) -> str:
         """The state as a phrase, to explain why an operation cannot use the host."""
+        said = (str(self.raw.get(key)) for key in ("msg", "module_stderr", "module_stdout"))
+        if self.is_silent and any(map(_NO_SPACE.search, said)):
+            return f"no module can start there, because a disk is full (see df -h and df -i). {FREE_SPACE_SAFELY}"
         return describe_state(self.state, self.outcome.message)
 
     @property

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import os
 import re
 import time
 import typing as t
@@ -49,6 +50,7 @@ from ...results.info import (
     StartProblem,
     StateDirectoryInfo,
     SwarmInfo,
+    SymptomsInfo,
     TaskCount,
     UnfinishedRejoin,
     WorkloadInfo,
@@ -130,6 +132,7 @@ def read_subsets(host: Host, found: Survey, gather: t.Container[str]) -> SwarmIn
         engine_error=from_host("errors", lambda: engine_error(host, found)),
         unused_states=from_engine("errors", lambda: unused_states(host.state.path)),
         unattached_containers=from_engine("errors", lambda: unattached_container_facts(engine)),
+        symptoms=from_engine("errors", lambda: symptoms_subset(engine)),
         task_problems=from_swarm(
             "applications" if "applications" in gather else "errors", lambda: service_problems(host, services.listed)
         ),
@@ -232,6 +235,12 @@ def unattached_container_facts(engine: Engine) -> dict[str, str]:
     from .standalone import unattached_containers
 
     return unattached_containers(engine)
+
+
+def symptoms_subset(engine: Engine) -> SymptomsInfo:
+    from .symptoms import symptom_facts
+
+    return symptom_facts(engine)
 
 
 def wants_reboot(host: Host) -> bool:
@@ -344,7 +353,9 @@ def state_directory_facts(host: Host) -> StateDirectoryInfo | None:
     usage = StateDirectoryInfo()
     try:
         if path.exists():
+            disk = os.statvfs(path)
             usage = StateDirectoryInfo(
+                free_inodes=disk.f_favail if disk.f_files else None,
                 exists=any(path.iterdir()),
                 size=directory.size(),
                 free=directory.free(),

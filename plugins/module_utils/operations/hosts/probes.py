@@ -12,6 +12,7 @@ import typing as t
 
 from ...encoding import Json
 from ...host import overlay
+from ...host.overlay_tcp import nodes_answering_tcp
 from ...results.overlay import PathProbe
 
 #: Seconds for an answer. TCP repeats a lost SYN after one second.
@@ -58,7 +59,12 @@ def probe_paths(network: Json, own: str, *, most: int) -> tuple[int, list[PathPr
     chosen = {node: endpoints[node][: _ENDPOINTS * most // len(nodes)] for node in nodes}
     largest = overlay.largest_packets(namespace, chosen, mtu=mtu, timeout=TIMEOUT)
     conclusive = {node: size for node, size in largest.items() if size or chosen[node] == endpoints[node]}
-    return mtu, [PathProbe(node, conclusive.get(node)) for node in sorted(endpoints)]
+    tcp: dict[str, bool] = {}
+    with contextlib.suppress(OSError):  # it stays unchecked
+        reached = {node: chosen[node] for node, size in largest.items() if size}
+        answering = nodes_answering_tcp(namespace, reached, timeout=TIMEOUT)
+        tcp = {node: node in answering for node in reached if node in answering or chosen[node] == endpoints[node]}
+    return mtu, [PathProbe(node, conclusive.get(node), tcp.get(node)) for node in sorted(endpoints)]
 
 
 def obstacle(error: OSError) -> str:

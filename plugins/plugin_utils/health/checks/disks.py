@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import FREE_SPACE_SAFELY
 
 #: With less free space, the raft log cannot allocate its next 64 MB segments.
 CRITICAL_FREE_SPACE = 256 << 20
+_FEW_INODES = 1000
 
 
 def check_state_directories(context: Context) -> Findings:
@@ -18,8 +20,12 @@ def check_state_directories(context: Context) -> Findings:
         if state.free is not None and state.free < options.free_space:
             severity = "error" if state.free < CRITICAL_FREE_SPACE else "warning"
             what = f"{state.path} has {_mib(state.free)} free; the minimum is {_mib(options.free_space)}"
-            remedy = "Free up space: a manager with a full disk stops, and may lose its raft log"
+            remedy = f"Free up space: a manager with a full disk stops, and may lose its raft log. {FREE_SPACE_SAFELY}"
             yield Finding("disk_space", severity, what, host, remedy=remedy)
+        if state.free_inodes is not None and state.free_inodes < _FEW_INODES:
+            what = f"the file system of {state.path} has {state.free_inodes} free inodes, and no container starts without any"
+            remedy = f"Find the directory with many small files: du --inodes -x / | sort -n | tail. {FREE_SPACE_SAFELY}"
+            yield Finding("inodes_exhausted", "error", what, host, remedy=remedy)
         if state.snapshot_size and state.snapshot_size > options.snapshot_size:
             what = f"the raft snapshot is {_mib(state.snapshot_size)}; the limit is {_mib(options.snapshot_size)}"
             remedy = "Remove unused objects, and shorten the task history: docker swarm update --task-history-limit"

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import ipaddress
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import is_ip_address
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CLUSTER, GOSSIP, OVERLAY
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
@@ -50,7 +52,8 @@ def check_host_networking(context: Context) -> Findings:
 
 def _problems(seen: Observation) -> list[Problem]:
     ages = {host: info.facts.ports.gossip_seconds for host, info in seen.swarm.infos.items() if info.facts.ports}
-    return network.problems(seen, joining=[host for host, age in ages.items() if (age or 0) < _REJOIN_SECONDS])
+    joining = [host for host, age in ages.items() if (age or 0) < _REJOIN_SECONDS]
+    return [*network.problems(seen, joining), *network.tcp_problems(seen)]
 
 
 def _finding(problem: Problem) -> Finding:
@@ -127,3 +130,26 @@ def check_ingress(context: Context) -> Findings:
         what = "the swarm has no ingress network, so services cannot publish ports through the routing mesh"
         remedy = f"Create it on {context.swarm.host}: docker network create --driver overlay --ingress ingress"
         yield Finding("ingress_missing", "warning", what, remedy=remedy)
+
+
+def check_forwarding(seen: Observation) -> Findings:
+    for host, info in sorted(seen.swarm.infos.items()):
+        if info.facts.symptoms and info.facts.symptoms.ip_forward is False:
+            what = "net.ipv4.ip_forward is 0, so its containers reach no other host, and published ports may be dead"
+            command = f"ansible {shlex.quote(host)} --become -a 'sysctl -w net.ipv4.ip_forward=1'"
+            remedy = f"Correct the setting in /etc/sysctl.conf or /etc/sysctl.d, and run: {command}"
+            yield Finding("forwarding_off", "warning", what, host, remedy=remedy)
+
+
+def check_subnets(seen: Observation) -> Findings:
+    """A container sends everything for the subnet of an overlay network into that network."""
+    addresses = {host: info.address for host, info in sorted(seen.swarm.infos.items()) if is_ip_address(info.address)}
+    for overlay in seen.swarm.view.facts.networks or ():
+        for subnet in overlay.subnets:
+            inside = ipaddress.ip_network(subnet, strict=False)
+            if hosts := [f"{host} ({own})" for host, own in addresses.items() if ipaddress.ip_address(own) in inside]:
+                what = (
+                    f"its subnet {subnet} covers {abridged(hosts)}, so its containers cannot reach the hosts' network"
+                )
+                remedy = "Create the network again with --subnet in a free range. That interrupts its services"
+                yield Finding("overlay_covers_hosts", "warning", what, overlay.name, remedy=remedy)

@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gather what is wrong with the tasks of this node although the managers cannot see it."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import typing as t
+from pathlib import Path
+
+from ...encoding import Json
+from ...engine.client import QUICK, Engine
+from ...engine.storage import is_system_path
+from ...errors import EngineError
+from ...host.mounts import Mounts
+from ...results.info import Crash, SymptomsInfo
+
+_TASK_ID = "com.docker.swarm.task.id"
+#: The status in a listing. The engine counts minutes up to an hour (docker/go-units, HumanDuration).
+_RECENT_ERROR = re.compile(r"Exited \([1-9]\d*\) .*(second|minute)")
+_MOST_CRASHES = 100
+_IP_FORWARD = Path("/proc/sys/net/ipv4/ip_forward")
+
+
+def symptom_facts(engine: Engine) -> SymptomsInfo:
+    """Only suspect containers are inspected."""
+    tasks = {each["Labels"][_TASK_ID]: each for each in engine.containers() if _TASK_ID in (each.get("Labels") or ())}
+    crashes = list(_crashes(engine, tasks))
+    if not engine.base_url.startswith("unix:"):
+        return SymptomsInfo(crashes)
+    ip_forward = None
+    with contextlib.suppress(OSError):
+        ip_forward = _IP_FORWARD.read_bytes().strip() != b"0"
+    return SymptomsInfo(crashes, _covered_mounts(engine, tasks), ip_forward)
+
+
+def _crashes(engine: Engine, tasks: t.Mapping[str, Json]) -> t.Iterator[Crash]:
+    exited = [task for task, container in tasks.items() if _RECENT_ERROR.match(container.get("Status", ""))]
+    for task in exited[:_MOST_CRASHES]:
+        with contextlib.suppress(EngineError):  # it has just been removed
+            state = _state_of(engine, tasks[task])
+            yield Crash(task, state["StartedAt"], state["ExitCode"], state["OOMKilled"])
+
+
+def _covered_mounts(engine: Engine, tasks: t.Mapping[str, Json]) -> dict[str, list[str]]:
+    """It reads only mount tables, because network storage may hang."""
+    host = Mounts()
+    found: dict[str, list[str]] = {}
+    for task, container in tasks.items():
+        for mount in container.get("Mounts") or ():
+            if container["State"] != "running" or mount["Type"] != "bind" or is_system_path(mount["Source"]):
+                continue
+            if covered := host.covered_extents(Path(mount["Source"])):
+                with contextlib.suppress(EngineError, OSError):  # it has just ended
+                    own = Mounts(Path(f"/proc/{_state_of(engine, container)['Pid']}/mountinfo"))
+                    if own.extents(Path(mount["Destination"]))[0] in covered:
+                        found.setdefault(task, []).append(mount["Source"])
+    return found
+
+
+def _state_of(engine: Engine, container: Json) -> Json:
+    path = f"/containers/{container['Id']}/json"
+    return dict(engine.call("GET", path, attempted="inspect a container", timeout=QUICK)["State"])

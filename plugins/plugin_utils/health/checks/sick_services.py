@@ -1,0 +1,113 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of services that may have all their tasks, and are nevertheless broken or endanger their data."""
+
+from __future__ import annotations
+
+import collections
+import shlex
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import ENDED
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import update_state
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import seconds_of
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import Crash
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+
+#: Seconds for which a task must have ended before a host looked. The hosts do not look at the same time.
+_ENDED_SECONDS = 10
+
+
+def check_revived_containers(seen: Observation) -> Findings:
+    """Swarm replaces a container that somebody stops, and ignores it if they start it again."""
+    ended = {task.id: task for task in seen.history if task.state in ENDED and task.service_id in seen.specs}
+    for host, info in sorted(seen.swarm.infos.items()):
+        if info.facts.applications is None or info.facts.clock is None:
+            continue
+        for task in filter(None, map(ended.get, info.facts.applications.local_tasks)):
+            if task.since and seconds_of(task.since) < info.facts.clock.started - _ENDED_SECONDS:
+                service = seen.specs[task.service_id]["Name"]
+                container = f"{service}.{task.slot or task.node_id}.{task.id}"
+                what = f"the container of an ended task runs on {host}, and may write to the same data as its successor"
+                stop = shlex.quote(shlex.join(["docker", "stop", container]))
+                remedy = f"Find the tool that has started it again, and stop it: ansible {host} --become -a {stop}"
+                yield Finding("ended_task_running", "error", what, service, remedy=remedy)
+
+
+def check_crashes(seen: Observation) -> Findings:
+    for service_id, crashes in sorted(_crashes(seen).items()):
+        service, killed = seen.specs[service_id]["Name"], sum(crash.out_of_memory for crash in crashes)
+        if killed:
+            what = f"the kernel has killed {counted(killed, 'task')} for lack of memory within an hour"
+            remedy = "Raise the service's memory limit, or free memory on its node. Its log need not show anything"
+            yield Finding("task_out_of_memory", "warning", what, service, remedy=remedy)
+        elif len(crashes) > 1 and _has_all_tasks(seen, service_id):
+            statuses = abridged(sorted({str(crash.status) for crash in crashes}))
+            what = (
+                f"it runs now, but at least {len(crashes)} tasks have crashed within an hour (exit status {statuses})"
+            )
+            remedy = f"Read the application's log: docker service logs --tail 50 {shlex.quote(service)}"
+            yield Finding("tasks_keep_crashing", "warning", what, service, remedy=remedy)
+
+
+def _crashes(seen: Observation) -> dict[str, list[Crash]]:
+    """By service ID. A container that Swarm or the stop of an engine has ended does not count."""
+    failed = {task.id: task.service_id for task in seen.history if task.state == "failed"}
+    found = collections.defaultdict(list)
+    for facts in (info.facts for info in seen.swarm.infos.values()):
+        if facts.symptoms is None or facts.applications is None or not facts.applications.engine_started:
+            continue
+        engine_started = seconds_of(facts.applications.engine_started)
+        for crash in facts.symptoms.crashes:
+            if failed.get(crash.task) in seen.specs and seconds_of(crash.started) >= engine_started:
+                found[failed[crash.task]].append(crash)
+    return found
+
+
+def _has_all_tasks(seen: Observation, service_id: str) -> bool:
+    """Otherwise service_below_replicas reports it."""
+    services = (each for each in seen.swarm.view.facts.services or () if each.id == service_id)
+    return any(each.running and each.running == each.desired for each in services)
+
+
+def check_covered_mounts(seen: Observation) -> Findings:
+    services = {task.id: seen.specs[task.service_id]["Name"] for task in seen.history if task.service_id in seen.specs}
+    for host, info in sorted(seen.swarm.infos.items()):
+        covered = info.facts.symptoms.covered_mounts if info.facts.symptoms else {}
+        for task in sorted(covered.keys() & services.keys()):
+            what = (
+                f"the storage of {', '.join(covered[task])} on {host} was mounted after the task had started, so the task "
+                "uses the directory beneath it, which no backup sees"
+            )
+            remedy = (
+                "Save what it has written with docker cp. Then pin the service to that node, and restart its task. To prevent "
+                "this, give docker.service a RequiresMountsFor"
+            )
+            yield Finding("mount_covered", "error", what, services[task], remedy=remedy)
+
+
+def check_updates(seen: Observation) -> Findings:
+    workloads = seen.workloads
+    for service in (each for each in workloads.services if each["ID"] not in workloads.jobs):
+        spec, state = service["Spec"], update_state(service)
+        name, quoted = spec["Name"], shlex.quote(spec["Name"])
+        if state in ("paused", "rollback_paused"):
+            what = f"its {'update' if state == 'paused' else 'rollback'} is paused, because a new task has failed"
+            remedy = "Correct the cause, and deploy again"
+            if state == "paused":
+                remedy += (
+                    f". Or, if the previous version is pinned to any local data too: docker service rollback {quoted}"
+                )
+            yield Finding("update_paused", "warning", what, name, remedy=remedy)
+        if (spec.get("UpdateConfig") or {}).get("Order") != "start-first":
+            continue
+        is_writer = any(not mount.get("ReadOnly") for mount in spec["TaskTemplate"]["ContainerSpec"]["Mounts"])
+        data = {
+            str(each) for task in workloads.active_tasks[service["ID"]] for each in workloads.data_of(service, task)
+        }
+        if data and is_writer:
+            what = f"its update order is start-first, so each update runs two tasks on {abridged(sorted(data))}"
+            remedy = "Unless the application can share its files, set update_config.order to stop-first"
+            yield Finding("start_first_with_data", "warning", what, name, remedy=remedy)

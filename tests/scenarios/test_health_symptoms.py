@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Outages in which every service has its tasks."""
+
+from __future__ import annotations
+
+from helpers.health import Scene
+
+from quorate_lab.process import wait_until
+
+
+def test_each_is_named(lab_factory, playbook):
+    scene = Scene(lab_factory(managers=1, workers=0), playbook)
+    host = scene["m1"]
+
+    def containers(name, count=1, status="running"):
+        command = ("ps", "--quiet", f"--filter=name={name}", f"--filter=status={status}")
+        wait_until(lambda: len(host.docker(*command).split()) >= count, timeout=90, what=name)
+        return host.docker(*command).split()
+
+    host.run("mkdir -p /srv/late/files /srv/early; mount -t tmpfs disk /srv/early")
+    scene.service("late", "--mount type=bind,src=/srv/late/files,dst=/data")
+    scene.service("early", "--mount type=bind,src=/srv/early,dst=/data")
+    scene.service("twice", "--restart-delay 1s --mount src=twice,dst=/data")
+    scene.service(
+        "hungry", "--limit-memory 16M --restart-condition none", "busybox:latest sh -c 'sleep 2; exec tail /dev/zero'"
+    )
+    (old,) = containers("twice")
+    host.docker("stop", old)
+    for name in ("twice", "early", "late"):
+        containers(name)
+    containers("hungry", status="exited")
+    host.run(f"docker start {old}; mount -t tmpfs disk /srv/late; sysctl net.ipv4.ip_forward=0; sleep 10")
+    found = scene.findings()
+    followed = [("ended_task_running", "twice"), ("forwarding_off", "m1")]
+    assert {*followed, ("mount_covered", "late"), ("task_out_of_memory", "hungry")} <= found.keys()
+    assert ("mount_covered", "early") not in found
+    for key in followed:
+        scene.follow(found[key]["remedy"])
+    assert old not in containers("twice") and host.run("sysctl -n net.ipv4.ip_forward").stdout == "1\n"

@@ -40,6 +40,9 @@ def has_come(text: str, now: float | None = None) -> bool:
 
 
 def seconds_of(timestamp: str) -> float:
-    """Seconds since 1970 of a time of the Engine API, which is in UTC; 0 for none."""
-    match = re.fullmatch(r"([^.]{19})(\.\d+)?Z", timestamp)
-    return moment(f"{match[1]}Z") + float(match[2] or 0) if match else 0.0
+    """Seconds since 1970 of a time of the Engine API; 0 for none. That of a local network has the engine's zone."""
+    match = re.fullmatch(r"([^.]{19})(\.\d+)?(?:Z|([+-])(\d\d):(\d\d))", timestamp)
+    if match is None:
+        return 0.0
+    offset = int(f"{match[3]}1") * (int(match[4]) * 3600 + int(match[5]) * 60) if match[3] else 0
+    return moment(f"{match[1]}Z") + float(match[2] or 0) - offset

@@ -15,7 +15,6 @@ description:
 extends_documentation_fragment:
   - quorate.swarm.data_repository
   - quorate.swarm.attributes
-  - quorate.swarm.attributes.info
 """
 
 EXAMPLES = r"""

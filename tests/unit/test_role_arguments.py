@@ -83,7 +83,7 @@ def test_every_variable_is_used(role: str) -> None:
 @pytest.mark.parametrize("role", [role for role in ROLES if role != "swarm"])
 def test_no_other_variable_is_used(role: str) -> None:
     tasks = code_of(role)
-    used = set(re.findall(rf"(?<![\w.]){role}_[a-z_]+", tasks)) - {
+    used = set(re.findall(rf"(?<![\w.]){role}_[a-z0-9_]+", tasks)) - {
         "backup_result",
         "bring_nodes_back_problem",
         "copy_archive_result",

@@ -13,7 +13,7 @@ import typing as t
 
 from ..address import host_of
 from ..encoding import Json
-from ..moment import moment
+from ..moment import seconds_of
 from ..state.inventory import KINDS
 
 #: What `swarm_info` reports as `state`. See LocalState.state for how each is recognised.
@@ -157,11 +157,8 @@ def version_of(thing: Json) -> int:
 
 def seconds_since(timestamp: str) -> int:
     """Return the age of a timestamp of the API (RFC 3339, with nanoseconds and the engine's zone); 0 if it is invalid."""
-    found = re.fullmatch(r"(.{19})(?:\.\d+)?(?:Z|([+-])(\d\d):(\d\d))", timestamp)
-    if found is None:
-        return 0
-    offset = int(f"{found[2]}1") * (int(found[3]) * 3600 + int(found[4]) * 60) if found[2] else 0
-    return int(time.time() - moment(f"{found[1]}Z") + offset)
+    seconds = seconds_of(timestamp)
+    return int(time.time() - int(seconds)) if seconds else 0
 
 
 def is_job(spec: Json) -> bool:

@@ -93,7 +93,7 @@ class HostInfo:
         """The state as a phrase, to explain why an operation cannot use the host."""
         said = (str(self.raw.get(key)) for key in ("msg", "module_stderr", "module_stdout"))
         if self.is_silent and any(map(_NO_SPACE.search, said)):
-            return f"no module can start there, because a disk is full (see df -h and df -i). {FREE_SPACE_SAFELY}"
+            return f"no module can start there, because a disk is full (see df -h and df -i. {FREE_SPACE_SAFELY})"
         return describe_state(self.state, self.outcome.message)
 
     @property

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import os
 from pathlib import Path
 from typing import Any, Iterator
 
@@ -303,7 +304,9 @@ def test_state_directory(api: FakeApi, run_module: RunModule, monkeypatch: pytes
     api.answers["/info"] = DOWN
     (tmp_path / "docker-state.json").write_text("{}")
     monkeypatch.setattr(StateDir, "free", lambda dummy: 5)
+    monkeypatch.setattr(os, "statvfs", lambda path: os.statvfs_result((4096, 4096, 9, 5, 5, 100, 8, 7, 0, 255)))
     assert on_disk(run_module, monkeypatch, tmp_path)["state_directory"] == {
+        "free_inodes": 7,
         "path": str(tmp_path),
         "exists": True,
         "size": 2,

@@ -145,3 +145,17 @@ def test_a_recommended_program_is_installed_or_named(machine, run_module, monkey
     result = run_module(main, recommended_programs="rsync")
     assert not result.get("failed") and result["packages"] == ([] if obstacle else ["rsync"])
     assert (f"rsync is recommended, but could not be installed: {obstacle}" in result["limitations"]) is bool(obstacle)
+
+
+@pytest.mark.parametrize(("version", "is_installed"), [("0.18.1", True), ("0.12.1", False)])
+def test_a_given_restic_replaces_the_old_one_only_if_it_works(
+    restic, run_module, tmp_path, monkeypatch, version, is_installed
+):
+    restic("0.11.0", "0.11.0")
+    monkeypatch.setattr(prepare, "RESTIC", tmp_path / "restic")
+    given = tmp_path / "given"
+    given.write_text(f"#!/bin/sh\necho restic {version}\n")
+    assert run_module(main, programs="restic", restic_file=str(given), check=True)["changed"]
+    assert version not in prepare.RESTIC.read_text()
+    assert bool(run_module(main, programs="restic", restic_file=str(given)).get("failed")) is not is_installed
+    assert (version in prepare.RESTIC.read_text()) is is_installed and not list(tmp_path.glob(".restic*"))

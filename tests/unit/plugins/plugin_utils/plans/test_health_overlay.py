@@ -269,3 +269,10 @@ def test_a_peer_outside_the_play_does_not_hide_one_that_has_announced_no_endpoin
     (problem,) = network.problems(observed(infos))
     assert problem.key == ("overlay_unreachable", "app")
     assert "ansible w1 --become -m quorate.swarm.swarm_engine" in problem.remedy
+
+
+def test_pings_without_tcp_name_the_checksum_offload() -> None:
+    infos = converged()
+    app(infos, "w1")["paths"][0]["tcp"], app(infos, "m2")["paths"][0]["tcp"] = False, True
+    (problem,) = network.tcp_problems(observed(infos))
+    assert problem.message.endswith("from w1 to m2") and "tx-checksum-ip-generic" in problem.remedy

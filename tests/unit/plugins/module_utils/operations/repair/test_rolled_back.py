@@ -61,3 +61,13 @@ def test_only_a_crash_of_the_swarm_costs_the_task_database(nodes, run, logs, mes
     (damage,) = run(nodes[1], check=False).damage
     assert message in damage.message
     assert (nodes[1] / "worker/tasks.db").exists() == is_kept
+
+
+def test_a_corrupt_network_database_is_set_aside_instead(nodes, run, logs):
+    logs("panic: invalid freelist page: 0, page type is unknown<00>")
+    database = nodes[1].parent / "network/files/local-kv.db"
+    database.parent.mkdir(parents=True)
+    database.write_bytes(bytes(32768))
+    assert [damage.kind for damage in run(nodes[1], check=False).damage] == ["network_database"]
+    assert [path.name.partition("-2")[0] for path in database.parent.iterdir()] == ["local-kv.db.corrupt"]
+    assert (nodes[1] / "worker/tasks.db").exists() and (nodes[1] / "docker-state.json").exists()

@@ -12,7 +12,11 @@ import shutil
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rclone_remote import remote_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rclone_remote import (
+    Remote,
+    remote_of,
+    with_working_key,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import relaying
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import address_of
@@ -106,3 +110,11 @@ def test_a_copy_that_the_relay_cannot_read_does_not_count_as_checked(tmp_path, m
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
     (problem,) = update(main, "a swarm without points", str(tmp_path / "copy"), tmp_path).problems
     assert "as a restore would: rclone has ended" in problem
+
+
+@pytest.mark.parametrize("working", ["first", "second", ""])
+def test_each_key_and_then_the_agent_is_tried(tmp_path, working):
+    (tmp_path / "rclone").write_text(f'#!/bin/sh\n[ "$RCLONE_CONFIG_BACKEND_KEY_FILE" = "{working}" ]\n')
+    (tmp_path / "rclone").chmod(0o755)
+    remote = with_working_key(Remote("backend:", {"PATH": str(tmp_path)}, ["first", "second", ""]))
+    assert remote.environment["RCLONE_CONFIG_BACKEND_KEY_FILE"] == working

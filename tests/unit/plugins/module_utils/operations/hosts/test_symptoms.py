@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a node finds out about its own tasks and paths."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+from unittest import mock
+
+from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts, overlay_tcp
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import symptoms
+
+HOST = "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:50 / /srv rw - nfs4 store:/export rw\n"
+CONTAINER = (
+    "7 6 0:60 / / rw - overlay overlay rw\n"
+    "8 7 8:1 /srv/late /late rw - ext4 /dev/sda1 rw\n"
+    "9 7 0:50 /early /early rw - nfs4 store:/export rw\n"
+)
+
+
+def container(name, status, *targets):
+    return {
+        "Id": name,
+        "Labels": {"com.docker.swarm.task.id": name},
+        "State": "running" if status.startswith("Up") else "exited",
+        "Status": status,
+        "Mounts": [{"Type": "bind", "Source": f"/srv{each}", "Destination": each} for each in targets],
+    }
+
+
+def test_recent_crashes_and_covered_mounts(tmp_path, monkeypatch):
+    (tmp_path / "host").write_text(HOST)
+    (tmp_path / "own").write_text(CONTAINER)
+    monkeypatch.setattr(symptoms, "Mounts", lambda table=None: mounts.Mounts(tmp_path / ("own" if table else "host")))
+    engine = mock.Mock(base_url="unix:///socket")
+    engine.call.return_value = {"State": {"Pid": 7, "StartedAt": "", "ExitCode": 137, "OOMKilled": True}}
+    engine.containers.return_value = [
+        container("runs", "Up 2 minutes", "/late", "/early"),
+        container("recent", "Exited (137) About a minute ago", "/late"),
+        container("old", "Exited (137) About an hour ago"),
+        container("done", "Exited (0) 5 seconds ago"),
+    ]
+    found = symptoms.symptom_facts(engine)
+    assert [(each.task, each.out_of_memory) for each in found.crashes] == [("recent", True)]
+    assert found.covered_mounts == {"runs": ["/srv/late"]}
+
+
+def test_a_reset_from_any_endpoint_proves_the_path(monkeypatch):
+    with contextlib.ExitStack() as stack:
+        server = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=0))
+        stack.enter_context(socket.create_connection(server.getsockname()))  # with a full queue, Linux drops each SYN
+        monkeypatch.setattr(overlay_tcp, "_PORT", server.getsockname()[1])
+        monkeypatch.setattr(overlay_tcp, "socket_in", lambda namespace, *kind: socket.socket(*kind))
+        endpoints = {"silent": ["127.0.0.1"], "refusing": ["127.0.0.1", "127.0.0.2"]}
+        assert overlay_tcp.nodes_answering_tcp(None, endpoints, timeout=0.2) == {"refusing"}

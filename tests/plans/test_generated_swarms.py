@@ -24,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload i
 
 STACKS = 4
 #: Findings about how a service is set up, not about whether it works.
-ADVICE = ("service_unpinned", "service_purpose_unclear")
+ADVICE = ("start_first_with_data", "service_unpinned", "service_purpose_unclear")
 POLICY = Policy(disposable=tuple(DISPOSABLE))
 
 
@@ -133,6 +133,8 @@ def test_health_names_exactly_the_broken_services(swarm):
     run = swarm.run("health")
     (judged,) = run.answers["quorate_health"]["swarms"]
     findings = [each for each in judged["findings"] if each["id"] not in ADVICE]
+    warned = [each["object"] for each in judged["findings"] if each["id"] == "start_first_with_data"]
+    assert all(swarm.orchestrator.services[name].update["Order"] == "start-first" for name in warned)
     alarms = [each["object"] for each in findings]
     assert swarm.named_in(alarms) == {victim.name, *names(swarm, Intent.FAILING, Intent.NEVER_STARTED)}, findings
 

@@ -32,7 +32,7 @@ def check_revived_containers(seen: Observation) -> Findings:
                 container = f"{service}.{task.slot or task.node_id}.{task.id}"
                 what = f"the container of an ended task runs on {host}, and may write to the same data as its successor"
                 stop = shlex.quote(shlex.join(["docker", "stop", container]))
-                remedy = f"Find the tool that has started it again, and stop it: ansible {host} --become -a {stop}"
+                remedy = f"Find out what has started it again. Stop the container: ansible {host} --become -a {stop}"
                 yield Finding("ended_task_running", "error", what, service, remedy=remedy)
 
 

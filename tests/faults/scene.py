@@ -234,7 +234,7 @@ class Scene:
         wait_until(is_there, timeout=240, what=str(point), interval=0.1)
         found = [name for name, place in places.items() if place.exists()]
         if not found:
-            raise NeverReached(f"{point} was never reached:\nsee {self.log}")
+            raise NeverReached(f"{point} was never reached:\nsee {os.path.relpath(self.log)}")
         pid = int(places[found[0]].read_text()) if point.kind == "step" else 0
         return [host for host in hosts if host.name in found], pid
 

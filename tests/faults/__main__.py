@@ -127,22 +127,29 @@ def main() -> int:
     filtered = bool(options.operation or options.point or options.fault)
     results = Results(all_cases())
     if options.since or not filtered:
-        cases = [case for case in cases if not results.is_done(case, options.seed, options.engine, options.since)]
+        cases = [
+            case
+            for case in cases
+            if not results.is_done(case, options.seed, case.engine(options.engine), options.since)
+        ]
     random.Random(options.seed).shuffle(cases)
     cases.sort(key=lambda case: list(FAULTS).index(case.fault))  # a run that is interrupted has seen the worst ones
     began = time.monotonic()
-    queue = Queue(cases, results, options.seed, began + options.limit)
-    lanes = [
-        threading.Thread(target=queue.work, args=[options.engine]) for dummy in range(min(options.labs, len(cases)))
-    ]
-    for lane in lanes:
-        lane.start()
-    for lane in lanes:
-        lane.join()
+    done = failed = 0
+    for engine in sorted({case.engine(options.engine) for case in cases}):
+        its_cases = [case for case in cases if case.engine(options.engine) == engine]
+        queue = Queue(its_cases, results, options.seed, began + options.limit)
+        lanes = [threading.Thread(target=queue.work, args=[engine]) for dummy in its_cases[: options.labs]]
+        for lane in lanes:
+            lane.start()
+        for lane in lanes:
+            lane.join()
+        done += queue.done
+        failed += queue.failed
     write_page(all_cases(), results)
     took = datetime.timedelta(seconds=round(time.monotonic() - began))
-    print(f"{queue.done} of {len(cases)} cases in {took}, {queue.failed} failed")
-    return 1 if queue.failed or queue.done < len(cases) else 0
+    print(f"{done} of {len(cases)} cases in {took}, {failed} failed")
+    return 1 if failed or done < len(cases) else 0
 
 
 if __name__ == "__main__":

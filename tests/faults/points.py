@@ -17,9 +17,9 @@ import yaml
 from faults.hook import BETWEEN, place_of
 
 ROOT = Path(__file__).resolve().parents[2]
-#: Actions that change nothing anywhere. A death of the controller before one is the same as before the next task.
+#: Actions that change nothing themselves. A death of the controller before one is the same as before the next task.
 _THOUGHTS = re.compile(
-    r"ansible\.builtin\.(assert|debug|fail|include_role|include_tasks|set_fact|set_stats|wait_for)"
+    r"ansible\.builtin\.(assert|debug|fail|import_tasks|include_role|include_tasks|set_fact|set_stats|wait_for)"
     r"|quorate\.swarm\.swarm_(backup_info|info|plan|quorum|storage_info)"
 )
 

@@ -102,6 +102,8 @@ _BEFORE = (
     "see that it has written what is committed",
     "fence the other managers",
 )
+#: Steps that only engines before 23 need, and the engine of their cases.
+_ENGINES = {"shorten the raft log": "20.10", "put the settings back": "20.10"}
 
 
 @dataclass(frozen=True)
@@ -114,6 +116,10 @@ class Case:
 
     def __str__(self) -> str:
         return f"{self.operation} | {self.point} | {self.fault}"
+
+    def engine(self, requested: str) -> str:
+        """The requested engine, unless the point is reached only with another."""
+        return _ENGINES.get(self.point.name, requested)
 
 
 def left_out(operation: Operation, point: Point, fault: str) -> str:

@@ -266,12 +266,13 @@ class World:
         in_parallel(lambda service: within(20, lambda: update(service)), [self.services[name] for name in names])
 
     def start_scheduled_jobs(self) -> None:
-        """Do what swarm-cronjob does, and wait until each job has begun."""
+        """Do what swarm-cronjob does, and wait until each job has begun. A global one begins on one host after another."""
         jobs = {name for name, service in self.services.items() if service.is_scheduled}
         known = len(self.ledger.job_runs)
         if jobs:
+            slots = {(run.service, run.slot) for run in self.ledger.job_runs if run.service in jobs}
             self.deploy(jobs, force=True)
-            within(60, lambda: jobs <= {run.service for run in self.ledger.job_runs[known:]})
+            within(60, lambda: slots <= {(run.service, run.slot) for run in self.ledger.job_runs[known:]})
 
     def create_secret(self, name: str) -> None:
         self.ask("POST", "/secrets/create", {"Name": name, "Data": base64.b64encode(name.encode()).decode()})

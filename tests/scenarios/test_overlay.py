@@ -85,8 +85,8 @@ def scene(lab_factory: LabFactory, playbook: RunPlaybook) -> Iterator[Scene]:
 
 def restart_as_advised(scene: Scene, remedy: str) -> None:
     for command in remedy.partition(": ")[2].split(" && "):
-        program, host, *options, module, dummy, arguments = shlex.split(command)
-        assert (program, options) == ("ansible", ["--become", "-m"])
+        *start, host, become, module_flag, module, arguments_flag, arguments = shlex.split(command)
+        assert [*start[:2], become, module_flag, arguments_flag] == ["ansible", "-i", "--become", "-m", "-a"]
         scene.playbook(scene.lab, [{"hosts": host, "gather_facts": False, "tasks": [{module: arguments}]}])
 
 

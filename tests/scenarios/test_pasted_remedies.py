@@ -27,7 +27,7 @@ pytestmark = pytest.mark.sequence
 STATE = "/var/lib/docker/swarm"
 STOP = "systemctl stop docker.socket docker.service; systemctl reset-failed"
 PLAYBOOK = re.compile(r"ansible-playbook -i .*? quorate\.swarm\.(\w+)((?: -e \w+=[^\s\"]*[^\s.\"])*)")
-AD_HOC = re.compile(r"ansible -i .*? (\S+) --become(?: -m (\S+))? -a '([^']*)'")
+AD_HOC = re.compile(r"ansible -i .*? (\S+) --become(?: -m (\S+))? -a ('[^']*'|[\w=]+)")
 
 
 class Operator:
@@ -59,7 +59,7 @@ class Operator:
         if command := PLAYBOOK.search(text):
             return self._playbook(self.lab, command[1], variables, shlex.split(command[2]))
         hosts, module, arguments = AD_HOC.findall(text)[0]
-        task = {module or "ansible.builtin.command": arguments}
+        task = {module or "ansible.builtin.command": arguments.strip("'")}
         return self._playbook(self.lab, [{"hosts": hosts, "become": True, "gather_facts": False, "tasks": [task]}])
 
 

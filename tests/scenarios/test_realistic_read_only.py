@@ -57,7 +57,7 @@ def test_report(swarm: RealisticSwarm, playbook: RunPlaybook, tmp_path: Path) ->
     playbook(swarm.lab, "report", {"report_directory": str(tmp_path)})
     page = (tmp_path / "quorate-swarm.md").read_text()
     assert [name for name in SERVICES if f"| {name} |" not in page] == []
-    assert "| migrate | replicated job | 0 |" in page
+    assert "| migrate | replicated job | 0 (finished) |" in page
     assert "with missing replicas" not in page
 
 

@@ -97,11 +97,17 @@ def version_in(environment: Path, package: str) -> str:
     return run(environment / "bin/python", "-c", code).strip()
 
 
+def copy_collection(target: Path) -> None:
+    """Replace the target with the staged collection, without what earlier checks have left in it."""
+    shutil.rmtree(target, ignore_errors=True)
+    shutil.copytree(COPY, target, ignore=shutil.ignore_patterns(".ansible"), symlinks=True)
+    shutil.rmtree(target / "tests/output", ignore_errors=True)
+
+
 def sanity_with(core: str) -> Outcome:
     """Run the sanity tests of an ansible-core on a copy of the collection that is its own."""
     copy = MATRIX / f"sanity-{core}/ansible_collections/quorate/swarm"
-    shutil.rmtree(copy, ignore_errors=True)
-    shutil.copytree(COPY, copy, ignore=shutil.ignore_patterns("output", ".ansible"), symlinks=True)
+    copy_collection(copy)
     return sanity(core_environment(core), copy)
 
 
@@ -197,8 +203,7 @@ def galaxy_cells() -> Iterator[Cell]:
     def check() -> tuple[Outcome, str]:
         galaxy = environment("galaxy")
         source = MATRIX / "galaxy-source"
-        shutil.rmtree(source, ignore_errors=True)
-        shutil.copytree(COPY, source, ignore=shutil.ignore_patterns("output", ".ansible"))
+        copy_collection(source)
         with (source / "galaxy.yml").open("a") as metadata:  # the importer requires this key
             metadata.write("repository: https://git.example.com/quorate.swarm\n")
         tarball = build(MATRIX, source)

@@ -351,7 +351,7 @@ class DrainManagers(Operation):
 
     name = "drain_managers"
     modules = ("operations/nodes/change", "operations/nodes/role_wait", "operations/nodes/join_leave")
-    roles = ("drain_managers/tasks/main.yml",)
+    roles = ("drain_managers/tasks/main.yml", "drain_managers/tasks/drain.yml")
     unreached: ClassVar[dict[str, str]] = {
         f"step: {name}": "of changes of role and membership"
         for name in (

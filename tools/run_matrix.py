@@ -21,7 +21,6 @@ import argparse
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
 import time
@@ -97,17 +96,9 @@ def version_in(environment: Path, package: str) -> str:
     return run(environment / "bin/python", "-c", code).strip()
 
 
-def copy_collection(target: Path) -> None:
-    """Replace the target with the staged collection, without what earlier checks have left in it."""
-    shutil.rmtree(target, ignore_errors=True)
-    shutil.copytree(COPY, target, ignore=shutil.ignore_patterns(".ansible"), symlinks=True)
-    shutil.rmtree(target / "tests/output", ignore_errors=True)
-
-
 def sanity_with(core: str) -> Outcome:
     """Run the sanity tests of an ansible-core on a copy of the collection that is its own."""
-    copy = MATRIX / f"sanity-{core}/ansible_collections/quorate/swarm"
-    copy_collection(copy)
+    copy = stage(MATRIX / f"sanity-{core}/ansible_collections/quorate/swarm")
     return sanity(core_environment(core), copy)
 
 
@@ -202,8 +193,7 @@ def sdk_cells() -> Iterator[Cell]:
 def galaxy_cells() -> Iterator[Cell]:
     def check() -> tuple[Outcome, str]:
         galaxy = environment("galaxy")
-        source = MATRIX / "galaxy-source"
-        copy_collection(source)
+        source = stage(MATRIX / "galaxy-source")
         with (source / "galaxy.yml").open("a") as metadata:  # the importer requires this key
             metadata.write("repository: https://git.example.com/quorate.swarm\n")
         tarball = build(MATRIX, source)

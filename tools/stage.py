@@ -34,14 +34,14 @@ def tree_files(root: Path) -> set[str]:
     return {name for name in listing.split("\0") if name and (root / name).is_file()}
 
 
-def stage() -> Path:
+def stage(copy: Path = COPY) -> Path:
     """Bring the copy up to date and return its directory."""
     wanted = tree_files(ROOT)
-    COPY.mkdir(parents=True, exist_ok=True)
+    copy.mkdir(parents=True, exist_ok=True)
     # A repository of its own: asked for the files of a directory that this one ignores, git answers "none".
-    subprocess.run(["git", "init", "-q", COPY], check=True)
-    for path in sorted(COPY.rglob("*"), reverse=True):
-        name = path.relative_to(COPY).as_posix()
+    subprocess.run(["git", "init", "-q", copy], check=True)
+    for path in sorted(copy.rglob("*"), reverse=True):
+        name = path.relative_to(copy).as_posix()
         if name.startswith(KEPT):
             continue
         if path.is_dir() and not path.is_symlink():
@@ -50,10 +50,10 @@ def stage() -> Path:
         elif name not in wanted:
             path.unlink()
     for name in wanted:
-        target = COPY / name
+        target = copy / name
         target.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy2(ROOT / name, target)
-    return COPY
+    return copy
 
 
 if __name__ == "__main__":

@@ -81,7 +81,7 @@ def back_up(lab: Lab, playbook: RunPlaybook, variables: dict[str, Any], folder: 
     assert (manifest["node"]["hostname"], manifest["node"]["address"]) == (taken.name, taken.address)
     assert manifest["method"] == "cold"
     assert (manifest["autolock"], manifest["unlock_key_fingerprint"]) == (False, None)
-    assert manifest["engine"]["version"].startswith(lab.engine)
+    assert manifest["engine"]["version"] == ask(taken, "GET", "/version")["Version"]
 
     # plain tar opens it, and finds what the manifest promises
     listed = subprocess.run(["tar", "tzf", copy], check=True, text=True, stdout=subprocess.PIPE).stdout.splitlines()

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import time
+
 from ...engine.model import Cluster, Node
 from ...errors import (
     Refused,
@@ -14,6 +16,9 @@ from ...file_names import NODE_KEY
 from ...module import Host
 from ...raft.seal import require_library
 from ...state import node_keys
+
+#: During a rotation, the API and the key file disagree for a moment.
+_KEY_ATTEMPTS = 3
 
 
 class BackupSource:
@@ -45,19 +50,28 @@ class BackupSource:
                 )
 
     def verify_key(self) -> None:
-        """Verify that the unlock key opens this manager's key file.
+        """Verify that the unlock key opens this manager's key file. If it does not, fetch it again: it may be rotating.
 
         This also checks, before the engine stops, for the libraries that decrypt the copy.
         """
+        for attempt in range(_KEY_ATTEMPTS):
+            if attempt:
+                time.sleep(1)
+                self.fetch_key()
+            if self._opens_key_file():
+                require_library()
+                return
+        raise Refused(
+            "back up this manager",
+            "the swarm's unlock key does not open this manager's own key file, so neither the manager nor its archive "
+            "could be unlocked; the last rotation has not reached this manager yet",
+            "Wait a minute and run again, or back up another manager",
+        )
+
+    def _opens_key_file(self) -> bool:
+        key_file = node_keys.parse_node_key((self.host.state.path / NODE_KEY).read_bytes())
         try:
-            node_keys.raft_keys(
-                node_keys.parse_node_key((self.host.state.path / NODE_KEY).read_bytes()), self.key_bytes
-            )
-            require_library()
+            node_keys.raft_keys(key_file, self.key_bytes)
         except WrongKey:
-            raise Refused(
-                "stop this manager",
-                "the swarm's unlock key does not open this manager's own key file, so it could not be unlocked again; "
-                "the last rotation has not reached this manager yet",
-                "Wait a minute and run again, or back up another manager",
-            ) from None
+            return False
+        return True

@@ -638,7 +638,27 @@ def test_a_key_that_does_not_open_this_manager_again_is_refused(world: World) ->
     world.host.write(NODE_KEY, node_key_pem(OTHER_UNLOCK_KEY))
     error = refused(world, Refused)
     assert "the swarm's unlock key does not open this manager's own key file" in str(error)
-    assert world.hidden == [UNLOCK_KEY]
+    assert set(world.hidden) == {UNLOCK_KEY}
+
+
+@pytest.mark.parametrize("method", ["hot", "cold"])
+def test_a_key_that_is_rotated_right_after_it_was_fetched_is_fetched_anew(world, monkeypatch, method):
+    world.host.join(unlock_key=UNLOCK_KEY)
+
+    def rotate(*args):
+        world.host.change(lambda store: store.update(unlock_key=OTHER_UNLOCK_KEY))
+        world.host.write(NODE_KEY, node_key_pem(OTHER_UNLOCK_KEY))
+
+    monkeypatch.setattr(module, "require_own_state", rotate)
+    assert world.make(method=method)["manifest"]["unlock_key_fingerprint"] == fingerprint(bytes(32))
+    assert {UNLOCK_KEY, OTHER_UNLOCK_KEY} <= set(world.hidden)
+
+
+def test_a_refused_hot_backup_does_not_speak_of_a_stop(world):
+    world.host.join(unlock_key=UNLOCK_KEY)
+    world.host.write(NODE_KEY, node_key_pem(OTHER_UNLOCK_KEY))
+    with pytest.raises(Refused, match="Could not back up this manager: the swarm's unlock key does not open"):
+        world.make(method="hot")
 
 
 def test_autolock_that_was_just_switched_on_needs_no_unlock(world: World) -> None:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tests the collection with every version that the README claims, one line a cell, and writes docs/tested_versions.md.
 
-Usage: .venv/bin/python tools/run_matrix.py [GROUP...] [--only VERSION...] [--what WORDS] [--resume]
+Usage: .venv/bin/python tools/run_matrix.py [GROUP...] [--only VERSION...] [--what WORDS] [--resume] [--keep-passed]
 
 The groups are core (ansible-core: playbooks, unit tests and sanity, and with the oldest and the newest the demonstration,
 which backs up an autolocked swarm of three managers, loses them and restores it), engine (Docker Engine: the demonstration
@@ -26,6 +26,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -146,7 +147,7 @@ def demonstrate(*arguments: str, environment: dict[str, str] | None = None) -> O
     return Outcome(failed=int(status != 0), output=f"exit status {status}, see above")
 
 
-def engine_cells() -> Iterator[Cell]:
+def engine_cells(*, keep_passed: bool = False) -> Iterator[Cell]:
     for version, host in ENGINES.items():
 
         def on_engine(version: str = version, host: str = host) -> tuple[Outcome, str]:
@@ -160,7 +161,8 @@ def engine_cells() -> Iterator[Cell]:
         yield Cell("engine", version, "scenarios of facts, members, nodes and backup", scenarios)
 
     def variants() -> tuple[Outcome, str]:
-        status = subprocess.call([sys.executable, ROOT / "tools/long_tests.py", "--matrix"])
+        options = ["--keep-passed"] if keep_passed else []
+        status = subprocess.call([sys.executable, ROOT / "tools/long_tests.py", "--matrix", *options])
         return Outcome(failed=int(status != 0), output=f"exit status {status}, see above"), "several"
 
     yield Cell("engine", "variants", "further engines and faults of the long tests", variants)
@@ -272,6 +274,9 @@ def main() -> int:
         "--what", default="", metavar="WORDS", help="only the cells that have these words in their line"
     )
     parser.add_argument("--resume", action="store_true", help="skip the cells that have passed with this release")
+    parser.add_argument(
+        "--keep-passed", action="store_true", help="after a fix, repeat only the engine variants that have not passed"
+    )
     options = parser.parse_args()
     unknown = set(options.groups) - set(GROUPS)
     if unknown:
@@ -280,7 +285,8 @@ def main() -> int:
     prepare_home()
     stage()
     MATRIX.mkdir(parents=True, exist_ok=True)
-    cells = [cell for make in GROUPS.values() for cell in make()]
+    groups = {**GROUPS, "engine": partial(engine_cells, keep_passed=options.keep_passed)}
+    cells = [cell for make in groups.values() for cell in make()]
     wanted = [
         cell
         for cell in cells

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers import damage, power
+from helpers.ad_hoc import ad_hoc_plays
 from helpers.backup import ask
 from helpers.runner import STATS, AnsibleRun, RunPlaybook
 
@@ -27,7 +28,6 @@ pytestmark = pytest.mark.sequence
 STATE = "/var/lib/docker/swarm"
 STOP = "systemctl stop docker.socket docker.service; systemctl reset-failed"
 PLAYBOOK = re.compile(r"ansible-playbook -i .*? quorate\.swarm\.(\w+)((?: -e \w+=[^\s\"]*[^\s.\"])*)")
-AD_HOC = re.compile(r"ansible -i .*? (\S+) --become(?: -m (\S+))? -a ('[^']*'|[\w=]+)")
 
 
 class Operator:
@@ -58,9 +58,7 @@ class Operator:
         """Execute the first command in a text, which must succeed. The variables stand for those of the inventory."""
         if command := PLAYBOOK.search(text):
             return self._playbook(self.lab, command[1], variables, shlex.split(command[2]))
-        hosts, module, arguments = AD_HOC.findall(text)[0]
-        task = {module or "ansible.builtin.command": arguments.strip("'")}
-        return self._playbook(self.lab, [{"hosts": hosts, "become": True, "gather_facts": False, "tasks": [task]}])
+        return self._playbook(self.lab, ad_hoc_plays(text)[:1])
 
 
 def line_with(run: AnsibleRun, text: str) -> str:

@@ -7,11 +7,11 @@
 from __future__ import annotations
 
 import re
-import shlex
 from typing import Any
 
 import pytest
 from conftest import LabFactory
+from helpers.ad_hoc import ad_hoc_plays
 from helpers.backup import ask
 from helpers.runner import STATS, AnsibleRun, RunPlaybook
 
@@ -138,6 +138,5 @@ def test_networks_that_a_node_cannot_create(scene: Scene) -> None:
     found = scene.findings()
     assert re.search(r"back \(10.9.1.0/24\) overlaps .* lan ", found["service_below_replicas", "overlap"]["what"])
     remedy = found["service_below_replicas", "vxlan"]["remedy"]
-    words = shlex.split(remedy[remedy.index("ansible ") :])
-    scene.lab.hosts[words[words.index("--become") - 1]].run(words[-1])
+    scene.playbook(scene.lab, ad_hoc_plays(remedy))
     scene.wait_for("vxlan", scene.w1)

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import contextlib
 import re
-import shlex
 from collections.abc import Iterator
 from typing import Any
 
 from quorate_lab import Host, Lab
 from quorate_lab.process import wait_until
 
+from .ad_hoc import ad_hoc_plays
 from .backup import ask
 from .runner import STATS, RunPlaybook
 
@@ -55,11 +55,7 @@ class Scene:
 
     def follow(self, remedy: str) -> None:
         """Run the ad hoc commands of a remedy on their hosts."""
-        commands = re.findall(r"ansible -i .*? (\S+) --become -a ('[^']*')", remedy)
-        assert commands, remedy
-        for hosts, quoted in commands:
-            for name in hosts.split(","):
-                self[name].run(shlex.split(quoted)[0])
+        self.playbook(self.lab, ad_hoc_plays(remedy))
 
     def run_advised_playbook(self, remedy: str, **variables: Any) -> None:
         ((name, options),) = re.findall(r"quorate\.swarm\.(\w+)((?: -e \S+)*)", remedy)

@@ -123,6 +123,9 @@ def check_copy(host: Host, source: BackupSource, copy: Path, marker: int) -> Sta
             f"{source.cluster.id}",
             "Set state_directory to this engine's state directory",
         )
+    if facts.key_is_current is False:
+        cause = "the unlock key was being rotated, so its key file and its raft store have different keys"
+        raise BadArchive(attempted, cause, "Run again")
     committed = facts.raft.commit_index if facts.raft else 0
     if committed < marker:
         raise BadArchive(

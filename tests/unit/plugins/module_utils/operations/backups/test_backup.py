@@ -1063,6 +1063,22 @@ def test_a_key_that_is_rotated_while_a_hot_copy_is_made_is_fetched_anew(world: W
     assert {UNLOCK_KEY, OTHER_UNLOCK_KEY} <= set(world.hidden)
 
 
+def test_a_copy_whose_store_names_another_key_than_its_key_file_is_not_archived(world):
+    world.host.join(unlock_key=UNLOCK_KEY)
+    rotation = [
+        lambda: world.host.change(lambda store: store.update(unlock_key=OTHER_UNLOCK_KEY)),
+        lambda: world.host.write(NODE_KEY, node_key_pem(OTHER_UNLOCK_KEY)),
+    ]
+
+    def advance():
+        step = rotation.pop(0)
+        step()
+
+    world.host.state.before["copy"] = advance
+    assert world.make(method="hot")["manifest"]["unlock_key_fingerprint"] == fingerprint(bytes(32))
+    assert world.effects == ["settle", "copy", "copy", "archive"]
+
+
 def test_a_hot_copy_is_given_up_after_three_attempts(world: World) -> None:
     def catch() -> None:
         raise BadArchive("read", "the chain of checksums is broken")

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import shlex
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -82,6 +83,13 @@ def scene(lab_factory: LabFactory, playbook: RunPlaybook) -> Iterator[Scene]:
         yield Scene(lab, playbook)
 
 
+def restart_as_advised(scene: Scene, remedy: str) -> None:
+    for command in remedy.partition(": ")[2].split(" && "):
+        *start, host, become, module_flag, module, arguments_flag, arguments = shlex.split(command)
+        assert [*start[:2], become, module_flag, arguments_flag] == ["ansible", "-i", "--become", "-m", "-a"]
+        scene.playbook(scene.lab, [{"hosts": host, "gather_facts": False, "tasks": [{module: arguments}]}])
+
+
 class TestRunningSwarm:
     def test_a_restarted_manager_is_introduced_at_once(self, scene: Scene, module: RunModule) -> None:
         """The engines' own retry is blocked, because only the manager may open connections."""
@@ -108,7 +116,7 @@ class TestRunningSwarm:
         scene["w1"].run("iptables --flush; iptables --table nat --flush")
         found = scene.findings()
         assert set(found) == {UNPINNED, ("firewall_rules_missing", "w1")}
-        scene.follow(found["firewall_rules_missing", "w1"]["remedy"])
+        restart_as_advised(scene, found["firewall_rules_missing", "w1"]["remedy"])
         assert set(scene.findings()) == {UNPINNED}
         assert (runs_db(scene["w1"]), runs_db(scene["m1"])) == (True, False)
 
@@ -134,7 +142,7 @@ class TestRunningSwarm:
         time.sleep(2 * PROBATION)
         found = scene.findings()
         assert found.keys() >= expected
-        scene.follow(found["service_name_unresolved", "late-name"]["remedy"])
+        restart_as_advised(scene, found["service_name_unresolved", "late-name"]["remedy"])
         wait_for_containers("running")
         time.sleep(2 * PROBATION)
         assert not scene.findings().keys() & expected

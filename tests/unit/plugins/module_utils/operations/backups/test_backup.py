@@ -638,7 +638,7 @@ def test_a_key_that_does_not_open_this_manager_again_is_refused(world: World) ->
     world.host.write(NODE_KEY, node_key_pem(OTHER_UNLOCK_KEY))
     error = refused(world, Refused)
     assert "the swarm's unlock key does not open this manager's own key file" in str(error)
-    assert set(world.hidden) == {UNLOCK_KEY}
+    assert world.hidden == [UNLOCK_KEY] * 3  # once per attempt
 
 
 @pytest.mark.parametrize("method", ["hot", "cold"])

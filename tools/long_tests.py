@@ -42,7 +42,7 @@ SHARDS = {
     "quorum": "recover recovery_options info_and_quorum realistic_recover_quorum realistic_restore",
     "repair": "repair* drill*",
     "history": "history time_machine point_in_time bring_back replay recreate_conflicts realistic_bring_back realistic_replay",
-    "keys": "escrow* key_masking rotate_unlock_key renew_trust unlock realistic_health_and_keys",
+    "keys": "escrow* key_masking restore_mid_rotation rotate_unlock_key renew_trust unlock realistic_health_and_keys",
     "nodes": "bootstrap member_and_node rejoin_manager node_stays_down realistic_members released_commands",
     "maintenance": "maintain* rebalance realistic_maintain",
     "health": "health* overlay realistic_check realistic_read_only",

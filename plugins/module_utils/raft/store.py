@@ -109,6 +109,15 @@ class RaftContents:
         """What only the cluster object has: autolock, the root CA with its key, the unlock key."""
         return t.cast("ClusterObject", self.cluster_object.cluster)
 
+    @property
+    def recent_unlock_keys(self) -> list[bytes]:
+        """The committed unlock key, then the keys of uncommitted entries.
+
+        A rotation may be the last entry, which nothing marks as committed yet (docs/raft_store.md, Commit index).
+        """
+        clusters = [self.cluster, *(change.object.cluster for change in self.uncommitted)]
+        return [key for cluster in clusters if cluster is not None for key in cluster.unlock_keys]
+
     def of_kind(self, kind: str) -> list[StoreObject]:
         """The objects of one kind that the Engine API shows too, by ID."""
         return [found for found in self.objects if found.kind == kind and not found.facts.get("predefined")]

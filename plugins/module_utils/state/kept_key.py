@@ -84,11 +84,7 @@ def lost_key(state_directory: Path, keys: t.Iterable[bytes]) -> bytes | None:
         node_key = node_keys.parse_node_key(read_key_file(state_directory / NODE_KEY))
         for key in keys:
             if node_keys.opens(copy, key):
-                contents = raft_store.contents(state_directory, node_keys.raft_keys(copy, key))
-                clusters = [contents.cluster, *(change.object.cluster for change in contents.uncommitted)]
-                # the rotation itself may be the last entry, which nothing marks as committed yet (docs/raft_store.md,
-                # Commit index)
-                found = [each for cluster in clusters if cluster is not None for each in cluster.unlock_keys]
+                found = raft_store.contents(state_directory, node_keys.raft_keys(copy, key)).recent_unlock_keys
                 return next((each for each in reversed(found) if node_keys.opens(node_key, each)), None)
     except SwarmError:
         pass  # nothing can be recovered from a damaged copy or store

@@ -264,7 +264,7 @@ def _keys_to_rotate(restoration: Restoration, comparison: ArchiveComparison) -> 
     options, manifest = restoration.options, restoration.archive.manifest
     if not (manifest and manifest.autolock and options.rotate_unlock_key):
         return {}
-    if options.at and comparison.verify:  # an earlier point in time may have another key than the archive
+    if comparison.verify:  # rotate whichever key this run restores: it need not be the key of the manifest
         return {manifest.cluster.id: ""}
     return {manifest.cluster.id: manifest.unlock_key_fingerprint}
 

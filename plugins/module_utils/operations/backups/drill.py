@@ -76,7 +76,7 @@ class Drill:
         wait_timeout: int,
         root: Path | None = None,
     ) -> None:
-        self._copy, self._facts, self._unlock_key, self._wait_timeout = copy, facts, unlock_key, wait_timeout
+        self._copy, self._facts, self._wait_timeout = copy, facts, wait_timeout
         self._steps = Steps()
         addresses = addresses_of(facts)
         limit = _LIMIT * wait_timeout
@@ -114,11 +114,12 @@ class Drill:
                 if not (other_managers(facts) and self._lone.wait_until_up()):
                     self._lone.wait_until_loaded()
             result = self._take_over()
+            proves_key = facts.sealed and result.autolock and not look
             if look:
                 look(private.engine)
             else:
                 self._require_cluster_volumes()
-                if facts.sealed:
+                if proves_key:
                     with self._steps.step("restart and unlock"):
                         self._verify_key()
             return DrillResult(
@@ -127,7 +128,7 @@ class Drill:
                 node_id=result.node_id,
                 address=result.address,
                 autolock=result.autolock,
-                key="proven" if facts.sealed and not look else "not_needed",
+                key="proven" if proves_key else "not_needed",
                 inventory=result.inventory,
                 difference=result.difference,
                 containers=self._require_nothing_ran(),
@@ -196,7 +197,7 @@ class Drill:
         try:
             engine.unlock(unlock_key_text(os.urandom(32)))
         except WrongKey:
-            engine.unlock(unlock_key_text(self._unlock_key or b""))
+            engine.unlock(unlock_key_text(self._lone.key or b""))
             self._lone.wait_until_leading(self._facts.node_id)
             return
         raise EngineError("confirm that a wrong unlock key is rejected", "the engine accepted a random key")

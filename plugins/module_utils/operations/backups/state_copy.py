@@ -124,7 +124,7 @@ def check_copy(host: Host, source: BackupSource, copy: Path, marker: int) -> Sta
             "Set state_directory to this engine's state directory",
         )
     if facts.key_is_current is False:
-        cause = "the unlock key was being rotated, so its key file and its raft store have different keys"
+        cause = "the unlock key changed during the backup, so the key file and the raft store do not match"
         raise BadArchive(attempted, cause, "Run again")
     committed = facts.raft.commit_index if facts.raft else 0
     if committed < marker:

@@ -43,7 +43,7 @@ from ...state.directory import utc_stamp
 from ...state.facts import StateFacts
 from ...state.kept_key import read_key_file
 from ...state.network_settings import NetworkSettings, Relocation, new_raft_address, relocation_of
-from ...state.node_keys import parse_node_key, raft_keys, unlock_key_text
+from ...state.node_keys import fingerprint, parse_node_key, parse_unlock_keys, raft_keys, unlock_key_text
 from ...state.relocation import raft_address, relocate
 from ...wait import wait_for
 from ..hosts.forwarding import own_addresses
@@ -382,6 +382,8 @@ class ForceNewCluster:
         if has_peers:
             self._park(is_loaded=not is_outside)
         result = self.lone.take_over(facts)
+        if result.autolock:
+            self._report_unknown_key()
         if self.parking is not None:
             remove_half_prepared(self.engine, stopped_at=stopped_at)
             hold(self.engine, self.parking.global_impact)  # notes the tasks that their restart policy leaves dead
@@ -390,6 +392,16 @@ class ForceNewCluster:
             with self.steps.step("shorten the raft log"):
                 self._shorten_log()
         return result
+
+    def _report_unknown_key(self) -> None:
+        """Warn if the manager will need an unlock key that this run was not given."""
+        key = self.lone.key
+        if key is not None and key not in parse_unlock_keys(self.params["unlock_keys"]):
+            self.host.hide(unlock_key_text(key))
+            self.host.warn(
+                f"The swarm now has the unlock key {fingerprint(key)}, which is not among the keys that were given. "
+                "Unless this run rotates it, store it before a manager restarts: docker swarm unlock-key"
+            )
 
     def _start_outside(self) -> bool:
         """Start the engine with its state directory hidden. Returns whether the engine is in no swarm."""

@@ -67,7 +67,7 @@ class LoneManager:
         directory: Its state directory.
         addresses: The IP addresses that may be its raft address.
         wait_timeout: Seconds to wait until the engine has loaded the state, and again until it leads.
-        key: The unlock key that opens the copy when it is sealed.
+        key: The unlock key that opens a sealed copy. After take_over(), it is the swarm's current key.
         alive: Called before each look at the engine; raises when it cannot answer any more.
     """
 
@@ -194,6 +194,7 @@ class LoneManager:
         if cluster.autolock != bool(facts.autolock):
             problems.append(f"autolock is {'on' if cluster.autolock else 'off'} afterwards")
         if facts.autolock:
+            self._follow_rotation(stored)
             problems.extend(self.key_problems())
         if problems:
             raise EngineError("verify the recovered swarm", "; ".join(problems), "", difference=difference)
@@ -206,18 +207,28 @@ class LoneManager:
             difference=_typed_difference(difference),
         )
 
+    def _follow_rotation(self, stored: RaftContents) -> None:
+        """Expect the raft store's unlock key if the state is from the middle of a rotation.
+
+        The key file and the store then have different keys, and the engine encrypts the key file with the store's.
+        """
+        others = set(stored.recent_unlock_keys) - {self.key}
+        if others:
+            current = node_keys.parse_unlock_keys([self.engine.unlock_key()])
+            self.key = next((key for key in current if key in others), self.key)
+
     def key_problems(self) -> list[str]:
-        """Check that the engine has encrypted the node key again, with the same unlock key."""
-        path = self.directory / NODE_KEY
+        """Wait until the engine has encrypted the node key again with the expected unlock key, or say what is wrong."""
+
+        def problems() -> list[str]:
+            node_key = node_keys.parse_node_key((self.directory / NODE_KEY).read_bytes())
+            if not node_key.sealed:
+                return ["the engine did not re-encrypt its key"]
+            if self.key is not None and not node_keys.opens(node_key, self.key):
+                return ["the unlock key does not open this manager any more"]
+            return []
+
         try:
-            node_key = wait_for(
-                lambda: node_keys.parse_node_key(path.read_bytes()),
-                lambda node_key: node_key.sealed,
-                attempted="confirm that the key is sealed again",
-                timeout=15,
-            )
+            return wait_for(problems, lambda found: not found, attempted="confirm that the key is sealed", timeout=15)
         except TimedOut:
-            return ["the engine did not re-encrypt its key"]
-        if self.key is not None and not node_keys.opens(node_key, self.key):
-            return ["the unlock key does not open this manager any more"]
-        return []
+            return problems()

@@ -44,7 +44,8 @@ def rotate(state: Path, monkeypatch: pytest.MonkeyPatch, *, committed: bool = Tr
         assert directory == state
         old, new = SimpleNamespace(unlock_keys=(KEY,)), SimpleNamespace(unlock_keys=(NEW,))
         changes = [] if committed else [SimpleNamespace(object=SimpleNamespace(cluster=each)) for each in (None, new)]
-        return SimpleNamespace(cluster=new if committed else old, uncommitted=changes)
+        objects = [SimpleNamespace(cluster=new if committed else old)]
+        return raft_store.RaftContents(position=None, members=(), objects=objects, uncommitted=changes)
 
     monkeypatch.setattr(raft_store, "contents", store or contents)
 

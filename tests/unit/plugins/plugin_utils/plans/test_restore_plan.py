@@ -239,13 +239,24 @@ def test_a_second_manager_on_its_way_in_is_no_reason_to_restore_again() -> None:
 
 @pytest.mark.parametrize(
     ("options", "rotated"),
-    [({}, {"blue": "uk1:0"}), ({"rotate_unlock_key": False}, {}), ({"swarm_escrow_file": ""}, {})],
+    [({}, {"blue": ""}), ({"rotate_unlock_key": False}, {}), ({"swarm_escrow_file": ""}, {})],
 )
 def test_the_key_of_the_archive_is_rotated_where_an_escrow_keeps_the_new_one(options: Json, rotated: Json) -> None:
     found = play(FRESH, **options)
     manifest = {**MANIFEST, "autolock": True, "unlock_key_fingerprint": "uk1:0"}
     task_results: Json = {**found.task_results, "archive": {"m1": {"archives": [{"manifest": manifest}]}}}
     assert module.plan(dataclasses.replace(found, task_results=task_results)).rotate == rotated
+
+
+def test_a_repeated_run_rotates_only_the_key_of_the_archive():
+    found = play(FRESH)
+    manifest = {**MANIFEST, "autolock": True, "unlock_key_fingerprint": "uk1:0"}
+    task_results = {
+        **found.task_results,
+        "archive": {"m1": {"archives": [{"manifest": manifest}]}},
+        "compare": {"m1": {**found.task_results["compare"]["m1"], "verify": False}},
+    }
+    assert module.plan(dataclasses.replace(found, task_results=task_results)).rotate == {"blue": "uk1:0"}
 
 
 # -- what is said in the end ---------------------------------------------------------------------------------------

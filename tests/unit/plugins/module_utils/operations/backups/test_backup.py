@@ -1079,6 +1079,15 @@ def test_a_copy_whose_store_names_another_key_than_its_key_file_is_not_archived(
     assert world.effects == ["settle", "copy", "copy", "archive"]
 
 
+def test_a_cold_backup_that_meets_a_rotation_fails_with_the_manager_running(world):
+    world.host.join(unlock_key=UNLOCK_KEY)
+    world.host.state.before["copy"] = lambda: world.host.change(lambda store: store.update(unlock_key=OTHER_UNLOCK_KEY))
+    with pytest.raises(BadArchive, match=r"the unlock key changed during the backup.*Run again"):
+        world.make(method="cold")
+    assert world.host.condition == "manager"
+    assert "archive" not in world.effects
+
+
 def test_a_hot_copy_is_given_up_after_three_attempts(world: World) -> None:
     def catch() -> None:
         raise BadArchive("read", "the chain of checksums is broken")

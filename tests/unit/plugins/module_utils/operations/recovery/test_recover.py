@@ -297,6 +297,17 @@ def test_a_key_that_a_power_cut_has_left_open_is_sealed_again(autolocked: World,
     assert node_keys.opens(node_key, KEY)
 
 
+@pytest.mark.parametrize("given", [(UNLOCK_KEY,), (UNLOCK_KEY, OTHER_UNLOCK_KEY)])
+def test_a_manager_that_failed_during_a_rotation_gets_the_key_of_its_store(autolocked, given):
+    autolocked.host.change(lambda store: store.update(unlock_key=OTHER_UNLOCK_KEY))
+    assert autolocked.make(unlock_keys=given)["autolock"] is True
+    node_key = node_keys.parse_node_key((autolocked.host.state.path / NODE_KEY).read_bytes())
+    assert node_key.sealed
+    assert node_keys.opens(node_key, bytes(32))
+    warned = [node_keys.fingerprint(bytes(32)) in warning for warning in autolocked.warnings]
+    assert warned == ([] if OTHER_UNLOCK_KEY in given else [True])
+
+
 # Before others join
 
 

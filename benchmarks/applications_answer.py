@@ -6,8 +6,9 @@
 
 The only manager is lost, and two workers survive. The task on each node is polled while the command runs. It counts as
 answering when it reaches the web servers on all nodes by name through an overlay network.
-The archive is fresh. The script follows
-Docker's manual, and checks nothing.
+
+The archive is fresh. The script unpacks it, starts the engine, and checks nothing. It omits --force-new-cluster, which an
+only manager does not need, and which can break its overlay networks (docs/how_swarm_behaves.md, Forced new cluster).
 """
 
 from __future__ import annotations
@@ -28,8 +29,7 @@ DEFAULT_ROUNDS = 3
 #: Arguments: the ssh command without the host, the archive, the address. The workers reconnect by themselves.
 SCRIPT = r"""
 $1 "root@$3" "set -e; umask 077; systemctl stop docker.socket docker.service; rm -rf /var/lib/docker/swarm
-    tar xzf - -C /var/lib/docker swarm; systemctl start docker.service
-    docker swarm init --force-new-cluster --advertise-addr $3 >/dev/null" <"$2"
+    tar xzf - -C /var/lib/docker swarm; systemctl start docker.service" <"$2"
 """
 
 

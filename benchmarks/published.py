@@ -199,7 +199,8 @@ METHODS = {
     "recovery": "Until three managers are reachable, without autolock. Baseline: Docker's documented procedure as a "
     "script. The log is what was written since the last raft snapshot.",
     "applications_answer": "The only manager is lost, and two workers survive. While the restore runs, the task on each node "
-    "is polled until it reaches the web servers on all three nodes by name. Baseline: Docker's procedure as a script.",
+    "is polled until it reaches the web servers on all three nodes by name. Baseline: a script that unpacks the archive "
+    "and starts the engine. An only manager needs no forced new cluster.",
     "outage": "Three autolocked managers and a worker with a small database, which is polled while the playbook runs. "
     "`restore` follows the loss of all hosts, and `recover_quorum` that of two managers. Docker's procedure cannot recover "
     "this swarm, so there is no baseline.",

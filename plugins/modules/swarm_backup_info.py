@@ -155,6 +155,13 @@ archives:
         - Whether the key that opens the archive is the unlock key recorded in its raft store. Null without autolock.
           Only at level V(raft) and above.
       type: bool
+    recorded_key_fingerprints:
+      description:
+        - Fingerprint of the unlock key in the raft store, which a restored swarm gets. There are several if a rotation is
+          uncommitted, and none without autolock. Only at level V(raft) and above.
+      type: list
+      elements: str
+      version_added: 1.2.0
     restorable_until:
       description: The time after which the archive can no longer be restored. Only at level V(raft) and above.
       type: str
@@ -193,7 +200,11 @@ archives:
         node_id: {description: Node ID of its manager., type: str}
         address: {description: "That manager's address in the swarm.", type: str}
         autolock: {description: Whether the swarm is autolocked., type: bool}
-        key: {description: "V(proven) if the restarted engine accepted only the right key, V(not_needed) without autolock.", type: str}
+        key:
+          description:
+            - V(proven) if the restarted engine accepted only the right key, V(not_needed) if the restored swarm has no autolock.
+            - C(autolock) in the manifest says whether opening the archive needs a key.
+          type: str
         inventory: {description: "The restored objects by kind (nodes, services, networks, secrets, configs).", type: dict}
         difference: {description: "Restored objects that are not in the archived inventory, by kind.", type: dict}
         containers: {description: "Number of containers in the isolated engine. Always 0 for a good archive.", type: int}

@@ -82,13 +82,23 @@ def test_the_restored_swarm_has_the_key_of_the_store(lab_factory, module, playbo
         assert [config["Spec"]["Name"] for config in ask(host, "GET", "/configs")] == ["kept"]
 
         if managers == 1:
+            # The module has left the swarm as a playbook does that is killed right after it.
+            variables = {
+                "restore_host": "m1",
+                "swarm_archive": str(archive),
+                "swarm_unlock_keys": [given_key],
+                "restore_confirmed": True,
+            }
+            repeated = playbook(lab, "restore", variables)
+            assert fingerprint in repeated.stdout
+            assert "docker swarm unlock-key" in repeated.stdout
+
             escrow = Escrow(tmp_path)
-            variables = {"restore_host": "m1", "swarm_archive": str(archive), "swarm_unlock_keys": [given_key]}
-            consent = {"restore_confirmed": True, "restore_replace_state": True}
-            playbook(lab, "restore", {**escrow.configuration, **variables, **consent}, escrow.args)
-            current = ask(host, "GET", "/swarm/unlockkey")["UnlockKey"]
-            assert current not in (given_key, stored_key)
-            assert escrow.entries()[0]["key"] == current
+            for options in ({}, {"restore_replace_state": True}):
+                playbook(lab, "restore", {**escrow.configuration, **variables, **options}, escrow.args)
+                current = ask(host, "GET", "/swarm/unlockkey")["UnlockKey"]
+                assert current not in (given_key, stored_key)
+                assert escrow.entries()[0]["key"] == current
 
 
 def test_an_archive_from_the_moment_when_autolock_was_disabled_boots(lab_factory, module, tmp_path):

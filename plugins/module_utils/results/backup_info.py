@@ -103,6 +103,7 @@ class ArchiveInfo:
     managers: list[RaftMemberInfo] | None = None
     uncommitted: list[UncommittedChange] | None = None
     unlock_key_is_current: bool | None = None
+    recorded_key_fingerprints: list[str] | None = None
     restorable_until: str | None = None
     point: ReachedPoint | None = None
     specs: ArchivedSpecs | None = None

@@ -219,16 +219,18 @@ def _add_merged_nodes(comparison: ArchiveComparison, play: Play, specs: Archived
 
 @PLANNER.phase(
     required=["__restore_info", "__restore_begin", "__restore_archive", "__restore_compare", "__restore_checked"],
-    optional=["__swarm_data_checked", "__swarm_returning"],
+    optional=["__restore_store", "__swarm_data_checked", "__swarm_returning"],
 )
 def plan(play: Play) -> RestorePlan:
     """Check that the archive can be restored, and that no other manager of its swarm can be running."""
     restoration, comparison = _restoration(play), play.required("compare", ArchiveComparison)
+    other_keys = _other_keys(play)
     restore = RestorePlan(
         cluster_id=comparison.cluster_id,
         through=restoration.host,
         tidy=comparison.tidy,
-        rotate=_keys_to_rotate(restoration, comparison) if play.has_escrow and not play.check else {},
+        rotate=_keys_to_rotate(restoration, comparison, other_keys) if play.has_escrow and not play.check else {},
+        other_keys=other_keys,
     )
     if restore.rotate and (refusal := play.escrow_refusal):
         restore.rotate = {}
@@ -260,13 +262,26 @@ def plan(play: Play) -> RestorePlan:
     return restore
 
 
-def _keys_to_rotate(restoration: Restoration, comparison: ArchiveComparison) -> dict[str, str | None]:
+def _other_keys(play: Play) -> list[str]:
+    """Fingerprints of unlock keys that an earlier run may have restored, although the manifest does not name them."""
+    found = play.outcome("store", BackupInfo).value
+    if found is None or not found.archives:
+        return []
+    archive = found.archives[0]
+    named = archive.manifest.unlock_key_fingerprint if archive.manifest else None
+    return [fingerprint for fingerprint in archive.recorded_key_fingerprints or () if fingerprint != named]
+
+
+def _keys_to_rotate(
+    restoration: Restoration, comparison: ArchiveComparison, other_keys: list[str]
+) -> dict[str, str | list[str]]:
     options, manifest = restoration.options, restoration.archive.manifest
     if not (manifest and manifest.autolock and options.rotate_unlock_key):
         return {}
     if comparison.verify:  # rotate whichever key this run restores: it need not be the key of the manifest
         return {manifest.cluster.id: ""}
-    return {manifest.cluster.id: manifest.unlock_key_fingerprint}
+    named = manifest.unlock_key_fingerprint or ""
+    return {manifest.cluster.id: [named, *other_keys] if other_keys else named}
 
 
 def _add_data(restore: RestorePlan, play: Play, data: DataPlan, late: LateData) -> None:

@@ -196,7 +196,8 @@ def _choose_change(
 
 def _is_due(rotation: Rotation, options: RotateUnlockKeyOptions, now: float) -> bool:
     if options.only:
-        return options.only[rotation.swarm.cluster_id] in ("", rotation.current)
+        exposed = options.only[rotation.swarm.cluster_id]
+        return rotation.current in exposed if isinstance(exposed, list) else exposed in ("", rotation.current)
     if options.autolock != "unchanged" or options.policy == "never":
         return False
     if options.policy == "always" or not rotation.created:  # a key of unknown age counts as old

@@ -25,6 +25,16 @@
         phase: compare
       register: __restore_compare
 
+    - name: Read which unlock key an earlier run has restored
+      quorate.swarm.swarm_backup_info:
+        archive: "{{ __restore_path }}"
+        level: raft
+        at: "{{ restore_at or omit }}"
+        escrow_cluster_id: "{{ __restore_compare.cluster_id }}"
+      register: __restore_store
+      failed_when: false # a running swarm gets its nodes back even if the archive cannot be opened
+      when: not __restore_compare.verify
+
     - name: Unlock the manager of an earlier run that a power failure interrupted
       quorate.swarm.swarm_unlock:
         escrow_cluster_id: "{{ __restore_compare.cluster_id }}"

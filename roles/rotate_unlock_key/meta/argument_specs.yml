@@ -32,8 +32,8 @@ argument_specs:
       rotate_unlock_key_only:
         description:
           - Rotate only these exposed keys, given as fingerprints by cluster ID. Only these swarms are processed, and a
-            key is rotated only if it still has this fingerprint or the value is an empty string. A restore passes the
-            key of its archive.
+            key is rotated only if it still has this fingerprint or the value is an empty string. The value may also be
+            a list of fingerprints. A restore passes the keys of its archive.
         type: dict
         default: {}
       rotate_unlock_key_autolock: &autolock

@@ -24,6 +24,7 @@ from ...results.backup_info import ArchiveInfo, RaftMemberInfo, ReachedPoint, Re
 from ...results.manifest import Manifest, SwarmObjects
 from ...state.directory import StateDir
 from ...state.inventory import inventory_of_store, uncommitted_facts
+from ...state.node_keys import fingerprint
 from .drill import Drill, create_drill_folder
 from .specs import archived_specs
 
@@ -148,6 +149,7 @@ def _raft_info(found: OpenedArchive, *, read_specs: bool) -> ArchiveInfo:
         managers=[RaftMemberInfo(member.node_id, member.address) for member in contents.members],
         uncommitted=[UncommittedChange(**change) for change in uncommitted_facts(contents)],
         unlock_key_is_current=facts.key_is_current,
+        recorded_key_fingerprints=sorted({fingerprint(key) for key in contents.recent_unlock_keys}),
         restorable_until=facts.root_ca_expires if contents.cluster.root_ca_key else facts.certificate_expires,
         warnings=warnings,
         point=ReachedPoint.of(found.point) if found.point else None,

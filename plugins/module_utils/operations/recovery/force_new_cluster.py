@@ -292,6 +292,8 @@ class ForceNewCluster:
                 self._roll_back(error)
                 raise
             self.daemon.release()
+        if result is not None and result.autolock:
+            self._report_unknown_key()
         keep = had_state and self.keeps_old and not self.came_back
         if not keep:
             shutil.rmtree(self.aside)
@@ -382,8 +384,6 @@ class ForceNewCluster:
         if has_peers:
             self._park(is_loaded=not is_outside)
         result = self.lone.take_over(facts)
-        if result.autolock:
-            self._report_unknown_key()
         if self.parking is not None:
             remove_half_prepared(self.engine, stopped_at=stopped_at)
             hold(self.engine, self.parking.global_impact)  # notes the tasks that their restart policy leaves dead

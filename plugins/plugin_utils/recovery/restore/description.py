@@ -87,6 +87,11 @@ def caveats(restoration: Restoration, restore: RestorePlan) -> t.Iterator[str]:
     if manifest.inventory.volumes:
         names = ", ".join(volume.name or volume.id for volume in manifest.inventory.volumes)
         yield f"The archive has the definitions of these cluster volumes, not their data: {names}"
+    if restore.other_keys and not restore.rotate:
+        yield (
+            f"The archive brings back the unlock key {' or '.join(restore.other_keys)}, which its manifest does not name. "
+            "Store the swarm's key before a manager restarts: docker swarm unlock-key"
+        )
     if manifest.autolock and restoration.options.rotate_unlock_key and not restore.rotate:
         yield (
             "the unlock key was not rotated, because there is no escrow for the new key. Rotate it: "

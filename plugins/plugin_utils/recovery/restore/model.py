@@ -86,7 +86,9 @@ class RestorePlan(Plan):
     late: LateData = dataclasses.field(default_factory=LateData)  #: the part of it for which the swarm does not wait
     tidy: bool  #: whether to clean up after an earlier run
     check_point: bool = False  #: whether to compare the running swarm with restore_at
-    rotate: dict[str, str | None]  #: the fingerprint of the unlock key to replace, by cluster ID
+    rotate: dict[str, str | list[str]]  #: the unlock key to replace, in the form of rotate_unlock_key_only
+    #: Fingerprints of unlock keys that an earlier run may have restored in place of the manifest's.
+    other_keys: list[str] = dataclasses.field(default_factory=list)
     trust: list[str] = dataclasses.field(default_factory=list)  #: warnings of revoked credentials, for the report
 
 

@@ -248,15 +248,19 @@ def test_the_key_of_the_archive_is_rotated_where_an_escrow_keeps_the_new_one(opt
     assert module.plan(dataclasses.replace(found, task_results=task_results)).rotate == rotated
 
 
-def test_a_repeated_run_rotates_only_the_key_of_the_archive():
+@pytest.mark.parametrize(
+    ("recorded", "rotated"), [(None, "uk1:0"), (["uk1:0"], "uk1:0"), (["uk1:1"], ["uk1:0", "uk1:1"])]
+)
+def test_a_repeated_run_rotates_only_the_keys_of_the_archive(recorded, rotated):
     found = play(FRESH)
     manifest = {**MANIFEST, "autolock": True, "unlock_key_fingerprint": "uk1:0"}
     task_results = {
         **found.task_results,
         "archive": {"m1": {"archives": [{"manifest": manifest}]}},
         "compare": {"m1": {**found.task_results["compare"]["m1"], "verify": False}},
+        "store": {"m1": {"archives": [{"manifest": manifest, "recorded_key_fingerprints": recorded}]}},
     }
-    assert module.plan(dataclasses.replace(found, task_results=task_results)).rotate == {"blue": "uk1:0"}
+    assert module.plan(dataclasses.replace(found, task_results=task_results)).rotate == {"blue": rotated}
 
 
 # -- what is said in the end ---------------------------------------------------------------------------------------

@@ -308,6 +308,15 @@ def test_a_manager_that_failed_during_a_rotation_gets_the_key_of_its_store(autol
     assert warned == ([] if OTHER_UNLOCK_KEY in given else [True])
 
 
+def test_a_recovery_that_is_rolled_back_does_not_announce_the_key_of_the_store(autolocked, monkeypatch):
+    autolocked.host.change(lambda store: store.update(unlock_key=OTHER_UNLOCK_KEY))
+    monkeypatch.setattr(force_new_cluster, "put_back", Mock(side_effect=EngineError("update the swarm", "no")))
+    with pytest.raises(EngineError, match="rolled back"):
+        autolocked.make(unlock_keys=(UNLOCK_KEY,))
+    assert "force new cluster" in autolocked.effects
+    assert autolocked.warnings == []
+
+
 # Before others join
 
 

@@ -424,3 +424,308 @@ releases:
           name: heartbeat_wanted
           namespace: null
     release_date: '2026-12-28'
+  1.2.0:
+    changes:
+      breaking_changes:
+        - A finished or resting job fails neither ``health`` nor the application check,
+          and may run on another node each time. Give the label ``quorate.swarm.job=false``
+          to a server that could be mistaken for a job.
+        - Restores and moves refuse a host whose ``userns-remap`` ID range differs
+          from that of the data.
+        - Roles refuse the strategies of Mitogen, which cannot run their modules.
+        - '``swarm_recovery_point=latest``, or a time, takes the newest good copy
+          of each task''s data and the newest good archive, also from incomplete points.
+          The plan gives the age of older copies. Give an ID to restore exactly one
+          point. The statistic ``recovery_point`` of ``restore_data`` names the point
+          of the newest restored copy.'
+        - backup_data - ``backup_data_give_up`` also accepts a suspect copy as good.
+          Retention may then remove the older copies.
+        - backup_data - a repository can need more space. Retention counts the good
+          copies in incomplete points, so these points can stay longer, and the space
+          of removed points is usually freed after a week instead of by each backup.
+        - backup_data - fail if a secondary repository (``swarm_data_copies``) cannot
+          be read as a restore would read it.
+        - backup_data - if the dump of a task that keeps crashing fails, store its
+          files as a suspect copy, and warn instead of failing. The module ``swarm_data_backup``
+          has the option ``groups[].fallback`` for this.
+        - backup_data - no longer fail for a service that has never started, or for
+          an unreachable node that had no data when a backup last saw it.
+        - backup_data - run ``restic check`` each time, and fail if the repository
+          is damaged. A point whose content was missing used to count as complete.
+          The report and ``list_backups`` print the commands that repair the damage.
+        - bring_back, replay - leave a finished job out, unless it is named as ``service/NAME``.
+        - health - if both the swarm and the inventory have a single manager, warn
+          instead of failing. Set ``health_fault_tolerance=1``, the former default,
+          to keep the failure.
+        - health - the new findings ``data_repository_damaged``, ``inodes_exhausted``,
+          ``ended_task_running`` and ``mount_covered`` are errors, and fail the run.
+        - move_data - fail, and name the volume, if a deployment has started a task
+          on other data during the move.
+        - move_data - once a task has run well on the target, a failure no longer
+          returns the services to the source, because that would discard their writes.
+          Cancelling such a move needs the new ``move_data_discard_writes``.
+        - move_data - refuse a target that lacks a read-only path, its files, or a
+          shared volume that the service mounts. Refuse an rsync without ACLs or extended
+          attributes already in the plan.
+        - move_data - the label ``quorate.swarm.move`` has version 2, which 1.1.0
+          cannot read. A move that 1.1.0 began can still be finished or cancelled.
+        - prepare - fail if a node cannot reach the configured data repository.
+        - restore - the swarm comes back before large data, and each service starts
+          when its own data has arrived. ``restore_first`` sets the order.
+        - restore_data, move_data - refuse while a one-shot job is running on the
+          data, and do not run a finished job again. A move gives a finished job the
+          new constraint and 0 replicas. ``swarm_rerun_jobs`` names the jobs that
+          should run again.
+        - summary callback - the verdict, the problems and the next command now follow
+          the line ``Finished.`` or ``Failed.``, and messages are wrapped at 120 columns.
+          The volumes in ``health`` and the phases of a recovery need ``-v``. Scripts
+          that search this output should use ``-v`` and ``QUORATE_SUMMARY_WIDTH=0``.
+        - swarm_data_repository - unless ``timeout`` is set, a transfer has no overall
+          time limit. It ends after ``stall_timeout`` seconds without progress.
+        - verify_backup - ``latest`` also verifies the newer, suspect copies that
+          a restore would skip. A full disk, a timeout or a lost connection gives
+          the result ``untested`` instead of ``failed``.
+        - verify_backup - a copy that does not fit on the host is only read, and no
+          longer fails the run.
+        - verify_backup - the report says "3 of 3 copies of data good", and then how
+          far they were tested. It used to count only the copies with a check command,
+          as "verified".
+      bugfixes:
+        - A delegated step uses the ``swarm_engine_service`` of the host on which
+          it runs.
+        - A monitoring agent that mounts a custom data root no longer blocks restores
+          and moves.
+        - A run that falls back to an older recovery point no longer advises choosing
+          another one.
+        - A service that keeps crashing no longer fails an operation that happened
+          to see it running at the start.
+        - All modules find programs in ``/usr/local``, even if sudo's ``secure_path``
+          omits it.
+        - Backups work with portable builds of Python, which lack some Linux constants.
+        - Copying or fetching an archive no longer fails when another task on that
+          host removes its temporary directory.
+        - Errors of restic show their cause instead of a stack trace.
+        - Files that are rebuilt from a dump get the SELinux label of their original
+          directory.
+        - If a promotion in an autolocked swarm is overdue, the node's tasks with
+          local data are held. The node may have locked itself, and Swarm would start
+          them elsewhere on empty volumes.
+        - Printed commands repeat the inventory and the connection options of the
+          run, so they can be pasted. Error messages no longer alter paths that contain
+          the name of an option.
+        - Restores and moves give the missing directories above a bind mount their
+          original owners and modes.
+        - Restores, replays, drains and engine stops no longer wait for periodic jobs,
+          or for services that were already broken.
+        - Secondary repositories can be read with an SSH agent, and with a private
+          CA on Python 3.13.
+        - The README and the quick start left bind mounts out of the backup, and scheduled
+          a backup without volumes. If you followed them, add ``swarm_data_bind_mounts=true``,
+          and check ``schedule_playbook``.
+        - The application check notices a node that is cut off from an overlay network,
+          also if other nodes are outside the play.
+        - The manual's retention examples include ``keep_last``. With ``keep_daily``
+          alone, a second backup replaces the earlier one of the same day. Add ``keep_last``
+          if you have copied these examples.
+        - With ``userns-remap``, find the swarm state of a stopped engine.
+        - backup, maintain - do not release the tasks that an unfinished move holds
+          on their node.
+        - backup_data - a large volume no longer uses up the time limit before small
+          data and dumps are stored. The next run continues an unfinished upload,
+          and a run that takes more than a day stores its point.
+        - backup_data - an image that is saved with a dump is reported as skipped
+          only for the nodes on which a restore would not load it.
+        - backup_data - if a manager's login shell printed any text, the archive in
+          a complete point could not be restored. Archives are now checked after they
+          are fetched, and the affected points can be restored.
+        - backup_data - ignore ``lost+found`` among the volumes, and back up a set-aside
+          volume if a container mounts it.
+        - backup_data - look for the bind mounts of a stopped service on the nodes
+          that meet its constraints, instead of failing.
+        - backup_data - record the volumes of a global job as used on every node.
+          A restore brought back those of only one node.
+        - backup_data - warn if the image for a dump cannot be saved, because the
+          engine does not list it or lacks its layers.
+        - health - ``health_remedy=replace`` could leave the promoted worker in the
+          state ``error``, or locked. It now removes the lost managers before the
+          promotion, and restarts the engine of a worker that has joined through one
+          of them.
+        - health - a worker that is off is only a warning, also if its inventory name
+          differs from its host name. If only its engine is stopped, the remedy starts
+          the engine instead of removing the node.
+        - health - do not blame the firewall if a clone has displaced a node in the
+          gossip, if a Docker bridge covers a node's address, or if another overlay
+          network proves that the port is open.
+        - health - give a working remedy for a ``start-first`` update that waits for
+          the host-mode port of its own old task.
+        - health - report a global service whose tasks have all failed and are not
+          restarted.
+        - health, renew_trust - advise ``repair`` for an expired root CA, which Docker
+          cannot rotate.
+        - health, report and the example alerts - count the archives inside recovery
+          points as backups.
+        - move_data - a move can be cancelled if its source has lost the data, or
+          is marked as down during the cancellation.
+        - move_data - do not wait for resting, failing or never-started services.
+          The timeout sent a healthy database back to its older data on the source.
+        - move_data - stay on the target if a deployment removes the new constraint
+          while the tasks start.
+        - move_data - transfer files that end in zeros correctly if the target has
+          rsync before 3.3.
+        - place_command and report_page filters - restore both filters, which 1.0.0
+          had removed. They return what they returned in 0.1.0, and print a deprecation
+          warning.
+        - report - do not show a resting or finished job as lacking replicas.
+        - restore - a repeated run also rotates an unlock key that the archive restores
+          but its manifest does not name.
+        - restore - if a service was moved after the backup and its new node has survived,
+          pin the service to that node instead of starting it on the outdated data.
+        - restore - if a stopped manager lacks data of the recovery point, the error
+          says how to start its engine outside the swarm. It advised a plain start,
+          which fencing then refused.
+        - restore - no longer advise creating an empty directory to release a service
+          whose bind mount has no backup.
+        - restore, recover_quorum, rejoin_manager - do not run a finished job again
+          by changing its constraints, and name the jobs that Swarm itself may run
+          again.
+        - restore, recover_quorum, verify_backup - accept state from the middle of
+          a key rotation, which failed with "the unlock key does not open this manager
+          any more". The swarm gets the key of its raft store.
+        - restore, replay - use the lists of disposable and shared volumes that the
+          recovery point records, so that a lost inventory does not keep services
+          parked. The recovery sheet has these lists too.
+        - restore_data - an unfinished move blocks only the restore of the services
+          that it moves.
+        - restore_data - do not report a service as running again when it has crashed
+          after its start.
+        - swarm_backup - do not archive a copy from the middle of a key rotation.
+          A hot backup copies the state again.
+        - swarm_backup - do not refuse a backup that starts while the unlock key is
+          being rotated.
+        - swarm_member - after a host has left, wait until its overlay networks are
+          removed. An immediate join could leave its tasks cut off from the other
+          nodes.
+        - verify_backup - do not report "0 of N copies verified" when all copies were
+          restored and none has a check command.
+        - verify_backup - the recipes no longer fail an intact database because of
+          its timeout settings, or because of an index that only the application can
+          compute. They report what they have not checked.
+      major_changes:
+        - Operations distinguish jobs from servers, and do not run a finished job,
+          such as a migration, again. The service label ``quorate.swarm.job`` overrides
+          the detection. See ``docs/jobs.md``.
+        - backup_data - mark the copy of a volume as suspect if it is empty, has shrunk
+          drastically, has the files of a failing database instead of its dump, or
+          failed verification. Retention keeps the last good copy, which an emptied
+          volume used to displace. ``list_backups`` names suspect copies, and ``remove_points``
+          warns before it removes a last good one.
+        - backup_data - read only the changed files of large volumes, and pause a
+          service only for the files that change during the backup. An idle volume
+          is not paused. See ``backup_data_full_copy`` and ``backup_data_reread_days``.
+        - restore_data - ``restore_data_in_place`` restores a volume that does not
+          fit on its disk twice, and ``restore_data_undo`` brings the overwritten
+          data back.
+      minor_changes:
+        - A plan that awaits confirmation ends with the command that confirms it.
+        - Add the host variable ``swarm_state_directory``, for a stopped engine whose
+          data root cannot be detected.
+        - An entry ``ID:NAME`` in ``swarm_accepted_findings`` accepts a finding for
+          one service or node only.
+        - The collection no longer patches Ansible's module packer or Python's ``zipimport``.
+          Each module call takes slightly longer.
+        - The new variable ``swarm_data_points`` restores some of the data from another
+          point, for example a newer, suspect copy.
+        - backup_data - predict whether a pause would exceed its limit or the free
+          space, also in check mode, and fail without pausing the service. Name the
+          tasks that failed during a pause.
+        - backup_data - upload small volumes in parallel, and show the progress of
+          long transfers. The list of data before the report is printed only in check
+          mode.
+        - backup_data - warn of points that are dated in the future, and name the
+          data for which retention keeps an old point.
+        - backup_data - with ``swarm_data_select=all``, warn of each writable bind
+          mount that is not backed up.
+        - docs - the quick start has a complete production setup, and the main runbooks
+          show sample output. New pages cover sizing, and custom dump commands for
+          MySQL and MongoDB. The example repository backs up and verifies data too.
+        - health - add the warnings ``bind_mount_not_selected``, ``data_copy_suspect``,
+          ``engine_disabled``, ``forwarding_off``, ``node_cloned``, ``overlay_covers_hosts``,
+          ``overlay_tcp_blocked``, ``service_purpose_unclear``, ``start_first_with_data``,
+          ``task_out_of_memory``, ``tasks_keep_crashing``, ``update_paused`` and ``volume_options_ignored``.
+          ``node_id_twice`` names the clone.
+        - health - for a missing image, say if a recovery point has it, or if the
+          engine has changed its image store.
+        - health - give remedies for full disks, failed health checks, log drivers,
+          volume mounts, container runtimes and pulls, for damaged images, for a gateway
+          bridge without a subnet, and for used-up restart attempts.
+        - health - the finding ``fault_tolerance_too_low`` names ``health_fault_tolerance``
+          if all managers are reachable.
+        - health - the remedies ``restart`` and ``reboot`` unlock an autolocked manager
+          if the run has its key.
+        - health, maintain - know the defect ``local_image_rejected`` of Engine 29.6.
+        - move_data - advise a backup after a move.
+        - prepare - add ``prepare_restic`` and ``prepare_restic_sha256`` for distributions
+          whose restic is too old.
+        - prepare - warns of an invalid entry in ``swarm_data_copies``.
+        - repair - extend an expired root CA with the same key. This restarts all
+          engines, and changes the join tokens.
+        - repair - set a corrupt network database (``local-kv.db``) aside.
+        - report - list the main and secondary repositories, each with its newest
+          recovery point.
+        - restore, recover_quorum, bring_nodes_back - new workers join before the
+          managers, and a service starts as soon as the node with its data has joined
+          (``docs/parked_services.md``).
+        - restore, restore_data - continue an interrupted download if the node has
+          restic 0.17 or newer.
+        - restore_data - ``image/SERVICE`` restores a saved image without the data.
+        - restore_data - a rerun after an interruption restores the same copies, even
+          if there is a newer backup.
+        - rotate_unlock_key - ``rotate_unlock_key_only`` accepts a list of fingerprints
+          for a swarm.
+        - schedule - warn if ``swarm_data_repository`` is set and no schedule will
+          run ``backup_data``, or if ``~`` in its path gives the scheduled user another
+          repository than yours.
+        - summary callback - ``backup_data`` prints a row for each node of a swarm
+          with many volumes, and one line for the reminders that have not changed
+          since the previous recovery point. ``-v`` prints everything.
+        - summary callback - lists are tables, nodes have their inventory names, and
+          Ansible's warning about a discovered interpreter takes one line.
+        - swarm_backup_info - return ``recorded_key_fingerprints``, which identifies
+          the unlock key of a restored swarm.
+        - swarm_info - return ``workloads.activities``, ``workloads.jobs``, ``applications.engine_started``
+          and ``state_directory.root_ca_expires``.
+        - swarm_info - returns ``state_directory.join_address``.
+        - swarm_info - the option ``await_probation`` waits until new tasks are ten
+          seconds old. Recoveries use it to inspect the hosts once instead of twice.
+        - swarm_recovery_point_info - return the ``nodes`` of each recovery point.
+        - swarm_restore, swarm_recover - the manager no longer restarts a second time
+          to give its workers time to reconnect. ``steps`` therefore has no entry
+          ``give the workers time``.
+      release_summary: Backups keep the last good copy of each volume and read only
+        what has changed, and operations leave finished jobs alone. Some runs that
+        passed now fail, and some that failed now only warn. Read ``docs/porting.md``
+        first, and upgrade all controllers that write to one repository.
+    fragments:
+      - data_backups.yml
+      - data_restores.yml
+      - health.yml
+      - hosts.yml
+      - jobs.yml
+      - manual-examples.yml
+      - moves.yml
+      - promotions.yml
+      - recovery_time.yml
+      - restored_filters.yml
+      - retention_examples.yml
+      - rotating_key.yml
+      - short-output.yml
+      - summary.yml
+    modules:
+      - description: 'Internal: restore large data after the swarm, and release its
+          parked services'
+        name: swarm_data_arrival
+        namespace: ''
+      - description: 'Internal: test the route from a node to the data repository'
+        name: swarm_route_info
+        namespace: ''
+    release_date: '2026-12-31'

@@ -598,6 +598,8 @@ releases:
           that it moves.
         - restore_data - do not report a service as running again when it has crashed
           after its start.
+        - rotate_unlock_key - do not report the key or autolock as unchanged when
+          the connection or the module fails during the change.
         - swarm_backup - do not archive a copy from the middle of a key rotation.
           A hot backup copies the state again.
         - swarm_backup - do not refuse a backup that starts while the unlock key is

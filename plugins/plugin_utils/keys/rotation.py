@@ -169,6 +169,12 @@ def _record_change(rotation: Rotation, play: Play) -> str:
         rotation.current = facts.unlock_key_fingerprint or rotation.previous
     if rotation.previous and rotation.change in ("disable", "rotate"):
         rotation.older.append(rotation.previous)
+    if outcome.cause and rotation.change is None and outcome.error != "refused" and not play.check:
+        # The engine completes a request even if the module or its connection ends.
+        return (
+            "the key may have changed. Run this again before a manager restarts, so that the escrow has the current "
+            f"key. Cause: {outcome.cause}"
+        )
     return f"{rotation.describe_change()}: {outcome.cause}" if outcome.cause else ""
 
 

@@ -278,3 +278,29 @@ def test_nothing_is_rotated_if_the_manager_has_no_escrow() -> None:
     scene = seen(fleet(), task_results={"before": all_say({**shows(OLD), "escrow": None})})
     assert rotation.change(scene).steps == {}
     assert "m1: no escrow is configured" in rotation.report(scene).failures[0]
+
+
+@pytest.mark.parametrize("before", [shows(OLD, key(OLD)), shows(None)], ids=["autolock on", "autolock off"])
+@pytest.mark.parametrize(
+    "made",
+    [
+        UNREACHABLE,
+        {"failed": True, "msg": "MODULE FAILURE"},
+        {"failed": True, "msg": "Could not read the new unlock key", "unlock_key_fingerprint": OLD},
+        {"failed": True, "msg": "Could not read the key file", "unlock_key_fingerprint": NEW},
+    ],
+)
+def test_a_change_without_a_result_may_have_happened(before: dict[str, Any], made: dict[str, Any]) -> None:
+    """The engine completes a request even if the module or its connection ends."""
+    begun = rotated({"before": all_say(before), "made": {"m1": made}})
+    assert rotation.retire(begun).steps == {}
+    (failure,) = rotation.report(begun).failures
+    assert "FAILED: the key may have changed. Run this again before a manager restarts" in failure
+    assert made["msg"].rstrip(". ") in failure
+
+
+@pytest.mark.parametrize(("error", "check"), [("refused", False), ("", True)])
+def test_a_refusal_and_check_mode_leave_the_key_as_before(error: str, check: bool) -> None:
+    made = {"failed": True, "error": error, "msg": "Could not rotate"}
+    (failure,) = rotation.report(rotated({"made": {"m1": made}}, check=check)).failures
+    assert f"FAILED: the key is {OLD}, as before: Could not rotate" in failure

@@ -76,6 +76,12 @@ class Trail:
     def newest_usable(self):
         return next((saved for saved in reversed(self.copies.values()) if saved.is_usable), None)
 
+    def allowance(self, points):
+        """How many of these points its losses justify: two, and a usable copy for each of those that is unusable."""
+        kept = {loss.before for loss in self.losses if loss.before.point in points}
+        unusable = [saved for saved in kept if not saved.is_usable]
+        return min(len(kept), 2 + min(len(unusable), 2))
+
 
 def periods_of(moment: datetime.datetime):
     """The period of each rule of restic forget that a time is in."""
@@ -299,7 +305,7 @@ class Record:
         from_losses = [{loss.before.point for loss in trail.losses} & others for trail in self._trails.values()]
         if unexplained := others.difference(*from_losses):
             self._fault("no point stays without a reason", f"{sorted(unexplained)} of {sorted(points)}")
-        elif len(others) > sum(min(len(own), 2) for own in from_losses):
+        elif len(others) > sum(trail.allowance(others) for trail in self._trails.values()):
             self._fault("a volume has at most two kept copies", f"{from_losses}")
 
     # -- what latest restores --------------------------------------------------------------------------------------

@@ -89,13 +89,17 @@ class ApplicationComparison:
             found += [each for each in Endings(self.before, self.now).stopped_servers() if each.key not in known]
         judged = list(map(self._judge, found))
         reported = {problem.key for problem in found}
-        for problem in StoppedServers(self.now, self.expected.servers).problems():
+        for problem in self.servers.problems():
             if problem.key not in reported:  # it may have been a job after all
                 judged.append(JudgedProblem(problem, False, "it ran when the archive was made"))
         return sorted(judged, key=lambda each: not each.fails)
 
+    @property
+    def servers(self) -> StoppedServers:
+        return StoppedServers(self.now, self.expected.servers)
+
     def to_restart(self) -> list[Restart]:
-        servers = StoppedServers(self.now, self.expected.servers)
+        servers = self.servers
         return [*servers.interrupted_restarts(), *(servers.restarts() if self.expected.restarts_servers else ())]
 
     def fails_by_network(self) -> bool:

@@ -156,12 +156,14 @@ def _wait_for(comparison: ApplicationComparison) -> Wait | None:
     failing = [each.problem for each in comparison.judged() if each.fails]
     watched = comparison.to_watch()
     restarts = comparison.to_restart()
-    if not failing and not watched and not restarts:
+    starting = comparison.servers.starting()
+    if not (failing or watched or restarts or starting):
         return None
     names = {problem.service for problem in failing}
     services = {service.id for service in comparison.now.swarm.view.facts.services or () if service.name in names}
     services.update(task.service_id for task in watched)
     services.update(restart.id for restart in restarts)
+    services.update(starting)
     return Wait(sorted(services), [task.id for task in tasks.ended_unnoticed(comparison.now)], restarts)
 
 

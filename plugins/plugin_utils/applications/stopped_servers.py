@@ -14,8 +14,9 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import unreplaced_tasks
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task, replicas_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import may_run
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import is_active, may_run
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import Purpose, purpose_of, restart_condition
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_position
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import (
     PLACING,
@@ -59,6 +60,17 @@ class StoppedServers:
             else:
                 continue
             yield Problem(tasks.BELOW_REPLICAS, service.name, message, remedy, severity="warning", service=service.name)
+
+    def starting(self) -> set[str]:
+        """The IDs of the services with a task that a node is starting, unless that task follows a crash."""
+        found = set()
+        for service_id, spec in self._specs():
+            for current, *earlier in by_position(self.seen.histories[service_id], spec):
+                is_due = is_active(current) and bool(current.node_id) and current.desired == "running"
+                follows_a_crash = any(task.state in ("failed", "rejected") for task in earlier[:1])
+                if is_due and current.state != "running" and not follows_a_crash:
+                    found.add(service_id)
+        return found
 
     def restarts(self) -> list[Restart]:
         """The services that have given up, and can be restarted without leaving their data."""

@@ -185,6 +185,8 @@ class ParkingPlan:
             spec = self._services[service["ID"]]["Spec"]
             earlier = Parking.of(spec) or Hold.of(spec["Labels"])
             return earlier is not None and earlier.unawaited
+        if self._exited(service):
+            return False
         is_down = all(task.state != "running" for task in self._workloads.active_tasks[service["ID"]])
         is_broken = is_down and self._workloads.activity(service) in (Activity.FAILING, Activity.NEVER_STARTED)
         return is_broken or self._workloads.runs_to_completion(service)

@@ -111,3 +111,14 @@ def test_any_later_run_finishes_an_interrupted_restart():
     spec_of(results).update(confined(spec_of(results), {1: "id-n1"}, {}, ["id-n0", "id-n1"]))
     del results["n0"]["applications"]["history"][1]
     assert restarts(results, Expected(before="", servers=["s1"])) == ON_ITS_DATA
+
+
+@pytest.mark.parametrize(("previous", "awaited"), [("complete", ["id-s1"]), ("failed", [])])
+def test_a_server_that_is_starting_again_is_awaited_although_it_cannot_fail_the_run(previous, awaited):
+    results = exited(state=previous, purpose="server")
+    history = results["n0"]["applications"]["history"]
+    history.append({**history[1], "id": "new", "state": "starting", "desired": "running"})
+    expected = Expected(before="", all_services=True, servers=["s1"], excused_services={"s1": "it had exited"})
+    plan = phases.decide(play_of({}, results), expected, may_wait=True)
+    assert [service for wait in plan.steps.values() for service in wait.services] == awaited
+    assert verdict(results, expected) == {"s1": False}

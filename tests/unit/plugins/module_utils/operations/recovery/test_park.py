@@ -262,6 +262,7 @@ def test_only_a_restore_starts_a_server_that_had_exited_cleanly(store, disposabl
     (slot,) = store.parking().slots
     assert (slot.number, slot.hostname, store.parking().blocked) == (1, "m1", not disposable)
     assert api_task(store.read().tasks[slot.standby])["DesiredState"] == "running"
+    assert not store.parking().unawaited
     assert any(line.startswith("web had exited with status 0, and will be started") for line in plan.lines())
 
 

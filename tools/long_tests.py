@@ -29,7 +29,7 @@ RESULTS = BUILD / "long"
 SHARDS = {
     "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare* bad_input typed_input",
     "backup": "backup* fleet retention_series realistic_backup",
-    "copies": "quick_start data_copies offsite* schedule* awx_* existing_repo released_repo",
+    "copies": "quick_start data_copies offsite* schedule* awx_* existing_repo released_repo wrapper_role module_examples",
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause data_repository data_streams",
     "data-restore": "restore_data* restore_files data_kinds data_layouts data_location data_placement data_registry released_data",
     "data-size": "large_data late_deployment incremental_databases file_systems",
@@ -39,7 +39,7 @@ SHARDS = {
     "databases": "database_recipes custom_dumps data_disaster controller_lost data_network",
     "restore": "restore restore_escrow restore_plans restore_refusals restore_rollback hand_made late_worker hold",
     "addresses": "address move new_address",
-    "quorum": "recover recovery_options info_and_quorum realistic_recover_quorum realistic_restore",
+    "quorum": "recover recovery_options quorum* info_and_quorum realistic_recover_quorum realistic_restore",
     "repair": "repair* drill*",
     "history": "history time_machine point_in_time bring_back replay recreate_conflicts realistic_bring_back realistic_replay",
     "keys": "escrow* key_masking restore_mid_rotation rotate_unlock_key renew_trust unlock realistic_health_and_keys",

@@ -53,16 +53,23 @@ seealso:
 """
 
 EXAMPLES = r"""
+- name: Read the cluster ID
+  quorate.swarm.swarm_info:
+  register: info
+  run_once: true
+
 - name: Put the key from the wiki into the escrow
   quorate.swarm.swarm_escrow:
-    cluster_id: 2jt0p6gm4hn0gyvm1wtvzf0f5
+    cluster_id: "{{ info.cluster.id }}"
     keys: ["{{ vault_key_from_the_wiki }}"]
+  run_once: true
   no_log: true
 
 - name: List the keys of a swarm
   quorate.swarm.swarm_escrow:
     cluster_id: "{{ info.cluster.id }}"
   register: escrow
+  run_once: true
 """
 
 RETURN = r"""

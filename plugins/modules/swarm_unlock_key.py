@@ -14,8 +14,10 @@ description:
   - Reports which key opens this manager's key file. To verify all managers, use the role
     P(quorate.swarm.rotate_unlock_key#role).
   - A manager that is down while the key is rotated or autolock is disabled returns locked. It needs the previous key,
-    which the swarm no longer reveals. With O(escrow_cluster_id), the current key is stored in the escrow before the
-    change, and the new key after it.
+    which the swarm no longer reveals.
+  - If an escrow is configured, the current key is stored in it before the change, and the new key after it. The module
+    warns if a new key is neither stored nor returned.
+  - The key belongs to the whole swarm. Change it on one manager only, for example with C(run_once).
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.daemon
@@ -62,11 +64,16 @@ options:
   current_fingerprint:
     description:
       - Fingerprint of the key that you have stored. Nothing is changed if the current key differs.
-      - Needed to rotate the key, or to switch autolock off, while a manager cannot be reached.
+      - Needed to rotate the key, or to switch autolock off, while a manager cannot be reached, unless an escrow is used.
     type: str
   unlock_keys:
     description:
       - Older unlock keys, to verify that they no longer open this manager's key file.
+  escrow_cluster_id:
+    description:
+      - Cluster ID under which the keys are stored in the escrow. With it, a change is refused unless the escrow is usable.
+      - By default, a task with O(autolock), O(rotate) or O(keep_key_file) uses a configured escrow with the ID of this
+        manager's swarm, and warns if that escrow is unusable. An empty string switches this off.
   keep_key_file:
     description:
       - V(true) saves an encrypted copy of the key file beside the state directory before any change. If the new key is
@@ -88,19 +95,21 @@ seealso:
 """
 
 EXAMPLES = r"""
+# For a play on the managers of one swarm, with swarm_escrow_file or swarm_escrow_program set.
 - name: Switch autolock on, and put the key into the escrow
   quorate.swarm.swarm_unlock_key:
     autolock: true
-    escrow_cluster_id: "{{ info.cluster.id }}"
+  run_once: true
 
-- name: Rotate the key, and keep it elsewhere
+- name: Rotate the key, and also return it for another store
   quorate.swarm.swarm_unlock_key:
     rotate: true
     return_key: true
-  register: unlock_key
+  register: rotation
+  run_once: true
   no_log: true
 
-- name: Verify that this manager has the current key
+- name: Verify that every manager has the current key
   quorate.swarm.swarm_unlock_key:
   register: unlock_key
   failed_when: not unlock_key.key_file.proven
@@ -124,7 +133,7 @@ unlock_key:
   type: str
 escrow:
   description: The swarm's escrow entries before this call, as M(quorate.swarm.swarm_escrow) returns them, without the keys.
-  returned: with an escrow and O(escrow_cluster_id)
+  returned: when an escrow is used
   type: list
   elements: dict
 key_file:
@@ -191,6 +200,11 @@ def change(host: Host) -> UnlockKeyResult:
     if returns_key:
         host.module.no_log_values.discard(key)
         result.unlock_key = key
+    elif result.change in ("enable", "rotate") and not host.check:
+        host.warn(
+            f"The new unlock key {result.unlock_key_fingerprint} was neither stored in an escrow nor returned. "
+            "Store it before a manager restarts: docker swarm unlock-key"
+        )
     return result
 
 

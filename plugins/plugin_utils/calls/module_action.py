@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_sources import with_archive_sources
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import CHANGING_OPTIONS, EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.garbage_collection import pause_garbage_collection
@@ -73,22 +73,38 @@ class ModuleAction(ActionBase):
         options = module_options(self._module, self._task.args, settings.for_delegate(self._task.delegate_to))
         if self._task.delegate_to == "localhost" and options.get("directory"):
             options["directory"] = parse_path(options["directory"])
-        cluster_id = options.pop("escrow_cluster_id", "")
+        cluster_id = options.pop("escrow_cluster_id", None)
+        finds_cluster_id = cluster_id is None and self._module == "unlock_key" and options.keys() & CHANGING_OPTIONS
         if cluster_id:
-            call = EscrowedCall(
-                self._module,
-                functools.partial(self._execute, task_vars=task_vars),
-                self._escrow(settings),
-                cluster_id,
-                check=self._task.check_mode,
-                is_async=bool(self._task.async_val),
-            )
-            result = call.run(options)
+            result = self._escrowed_call(settings, task_vars, cluster_id).run(options)
+        elif finds_cluster_id:
+            result = self._run_with_default_escrow(options, settings, task_vars)
         else:
             result = self._execute(options, task_vars)
-        if cluster_id or options.keys() & KEY_OPTIONS:
+        if cluster_id or finds_cluster_id or options.keys() & KEY_OPTIONS:
             result.pop("invocation", None)  # since ansible-core 2.22 it contains the keys
         return result
+
+    def _escrowed_call(self, settings: Settings, task_vars: t.Any, cluster_id: str = "") -> EscrowedCall:
+        return EscrowedCall(
+            self._module,
+            functools.partial(self._execute, task_vars=task_vars),
+            self._escrow(settings),
+            cluster_id,
+            check=self._task.check_mode,
+            is_async=bool(self._task.async_val),
+            no_log=bool(self._task.no_log),
+        )
+
+    def _run_with_default_escrow(self, options: Json, settings: Settings, task_vars: t.Any) -> Json:
+        """Use a configured escrow. The task has not asked for it, so an unusable escrow is only a warning."""
+        try:
+            call = self._escrowed_call(settings, task_vars)
+            if call.escrow is not None:
+                return call.run_for_own_swarm(options)
+        except SwarmError as error:
+            settings.warn(f"swarm_unlock_key runs without the escrow: {error.cause}. {error.remedy}".strip())
+        return self._execute(options, task_vars)
 
     def _with_variable_names(self, message: str, task_vars: t.Any) -> str:
         """In our roles, replace the module's options in a message by the variables that the user sets."""

@@ -9,20 +9,26 @@ import contextlib
 import dataclasses
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, WrongKey, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, Refused, SwarmError, WrongKey, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow, EscrowedKey, without_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import KEY_OPTIONS, SHARED_OPTIONS
 
 #: As a cluster ID: the swarm is not known yet, so the keys of all swarms are tried.
 ANY_SWARM = "any"
+#: The options with which swarm_unlock_key changes something.
+CHANGING_OPTIONS = frozenset({"autolock", "rotate", "keep_key_file"})
+#: A task without run_once changes the key on every manager at once. Docker recommends at most seven managers.
+_ATTEMPTS = 7
 
 
 @dataclasses.dataclass(frozen=True)
 class EscrowedCall:
-    """One task with the option escrow_cluster_id."""
+    """One task that uses the escrow."""
 
     module: str  #: its name without swarm_
     execute: t.Callable[[Json], Json]  #: runs the module with these options
@@ -30,6 +36,7 @@ class EscrowedCall:
     cluster_id: str
     check: bool = False
     is_async: bool = False
+    no_log: bool = False
 
     def run(self, options: Json) -> Json:
         """Return the module's result. Raises SwarmError if the escrow cannot be used."""
@@ -41,18 +48,44 @@ class EscrowedCall:
         entries = self.escrow.entries("" if self.cluster_id == ANY_SWARM else self.cluster_id)
         return self.execute(self._with_keys(options, entries))
 
-    def _change_key(self, options: Json) -> Json:
-        """Escrow the current key before it is changed, so that none is lost."""
+    def run_for_own_swarm(self, options: Json) -> Json:
+        """Run swarm_unlock_key with the cluster ID that the manager reports.
+
+        Raises SwarmError, before any change, if the escrow cannot be used.
+        """
+        self._writable_escrow()
+        found = self.execute(_read_only(options))
+        if found.get("failed"):
+            return _masked(found)
+        call = dataclasses.replace(self, cluster_id=found["cluster_id"])
+        for dummy in range(_ATTEMPTS):
+            stored = call._run_and_escrow(_read_only(options))
+            if stored.get("error") == "bad_escrow":
+                raise BadEscrow("store the current unlock key", stored["msg"].rstrip("."))
+            if stored.get("failed"):
+                return stored
+            current = stored["unlock_key_fingerprint"]
+            result = call._run_and_escrow({**options, "current_fingerprint": current})
+            if result.get("error") != "refused" or result.get("unlock_key_fingerprint") == current:
+                break
+        return result
+
+    def _writable_escrow(self) -> Escrow:
+        """Return the escrow. Raises Refused if this task could not store a new key in it."""
         attempted = "change the unlock key"
         if self.escrow is None:
             raise Refused(attempted, "there is no escrow for it", "Set swarm_escrow_file or swarm_escrow_program")
         if self.is_async:
             raise Refused(attempted, "an asynchronous task cannot escrow the new key", "Remove async")
         self.escrow.require_writable()
+        return self.escrow
+
+    def _change_key(self, options: Json) -> Json:
+        """Escrow the current key before it is changed, so that none is lost."""
+        entries = self._writable_escrow().entries(self.cluster_id)
         current = options.get("current_fingerprint")
-        if current not in [entry.fingerprint for entry in self.escrow.entries(self.cluster_id)]:
-            read_only = {name: value for name, value in options.items() if name not in ("autolock", "rotate")}
-            result = self._run_and_escrow(read_only)
+        if current not in [entry.fingerprint for entry in entries]:
+            result = self._run_and_escrow(_read_only(options))
             if result.get("failed"):
                 return result
             current = current or result["unlock_key_fingerprint"]
@@ -66,14 +99,17 @@ class EscrowedCall:
         if self.escrow is None or self.is_async:
             return self.execute(options)
         entries = self.escrow.entries(self.cluster_id)
+        returns_key = self.no_log and boolean(options.get("return_key"), strict=False)
         options = {**self._with_keys(options, entries), "return_key": True, "escrow_cluster_id": self.cluster_id}
         result = self.execute(options)
         key = result.pop("unlock_key", "")
-        # Ansible includes the whole output of a module that was cut off.
-        result = {name: without_keys(value) if isinstance(value, str) else value for name, value in result.items()}
+        result = _masked(result)
         fingerprint = str(result.get("unlock_key_fingerprint") or result.get("previous_fingerprint"))
-        if key and not any(entry.fingerprint == fingerprint and not entry.retired for entry in entries):
+        if key:
             key = _given_key(options, fingerprint) or key  # a key that was given may be masked in the result
+        if returns_key:
+            result["unlock_key"] = key
+        if key and not any(entry.fingerprint == fingerprint and not entry.retired for entry in entries):
             register_secret(key)
             try:
                 self.escrow.add(self.cluster_id, [key], in_use=True, check=self.check)
@@ -92,6 +128,15 @@ class EscrowedCall:
             given = options.get("unlock_keys") or []
             return {**options, "unlock_keys": given + [entry.key for entry in entries]}
         return options
+
+
+def _read_only(options: Json) -> Json:
+    return {name: value for name, value in options.items() if name not in CHANGING_OPTIONS}
+
+
+def _masked(result: Json) -> Json:
+    """Mask the keys in a result. Ansible includes the whole output of a module that was cut off."""
+    return {name: without_keys(value) if isinstance(value, str) else value for name, value in result.items()}
 
 
 def _given_key(options: Json, fingerprint: str) -> str:

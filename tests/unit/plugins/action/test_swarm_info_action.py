@@ -45,6 +45,7 @@ class Runner(swarm_info.ActionModule):
         self._task: Any = SimpleNamespace(
             action=f"quorate.swarm.{action}", args=args, timeout=0, async_val=0, delegate_to=None, check_mode=False
         )
+        self._task.no_log = False
         self.resets: list[str] = []
         shell = SimpleNamespace(tmpdir="/tmp/x")
         self._connection: Any = SimpleNamespace(_shell=shell, reset=lambda: self.resets.append("reset"))
@@ -237,6 +238,7 @@ class Swarm:
             if self.fails_after:
                 Path(self.site["swarm_escrow_program"]).write_text("#!/bin/sh\necho full >&2\nexit 1\n")
         return {
+            "cluster_id": CLUSTER,
             "unlock_key": self.keys[0],
             "unlock_key_fingerprint": fingerprint(self.keys[0]),
             "module_stdout": f'"unlock_key": "{self.keys[0]}',
@@ -252,6 +254,49 @@ def test_a_key_is_in_the_escrow_before_and_after_it_is_changed(site: dict[str, A
     assert "failed" not in answer
     assert [entry["retired"] for entry in answer["escrow"]] == [None] * 3
     assert "SWMKEY" not in json.dumps(answer)
+
+
+@pytest.mark.parametrize("returns_key", [False, True])
+def test_a_rotation_uses_the_configured_escrow_by_default(site, returns_key):
+    swarm = Swarm(site, *NEW)
+    plugin = Runner("swarm_unlock_key", {"rotate": True, "keep_key_file": True, "return_key": returns_key}, swarm)
+    plugin._task.no_log = True
+    answer = plugin.run(task_vars=site)
+    assert set(held(site)) == {*KEYS, *NEW}
+    assert answer.get("unlock_key") == (NEW[1] if returns_key else None)
+    assert not any(call.get("keep_key_file") for call in swarm.calls[:-1]), "an older copy may be the only fallback"
+
+
+def test_a_task_that_logs_does_not_get_the_key(site):
+    options = {"escrow_cluster_id": CLUSTER, "return_key": True}
+    assert "SWMKEY" not in json.dumps(Runner("swarm_unlock_key", options, Swarm(site, *NEW)).run(task_vars=site))
+
+
+def test_a_key_that_another_host_of_the_task_made_is_stored_before_the_change(site):
+    swarm = Swarm(site, KEYS[0], *NEW)
+
+    def module(options):
+        if options.get("rotate") and swarm.keys[0] == KEYS[0]:
+            del swarm.keys[0]
+            return {"failed": True, "error": "refused", "unlock_key_fingerprint": fingerprint(NEW[0])}
+        return swarm(options)
+
+    assert "failed" not in Runner("swarm_unlock_key", {"rotate": True}, module).run(task_vars=site)
+    assert set(held(site)) == {*KEYS, *NEW}
+
+
+@pytest.mark.parametrize("options", [{}, {"rotate": True, "escrow_cluster_id": ""}])
+def test_a_look_and_an_empty_cluster_id_leave_the_escrow_alone(site, options):
+    assert "return_key" not in Runner("swarm_unlock_key", options, dict).run(task_vars=site)
+
+
+def test_an_unusable_escrow_that_the_task_did_not_ask_for_is_a_warning(site, capsys):
+    def module(options):
+        return {"cluster_id": CLUSTER, "changed": "rotate" in options}
+
+    Path(site["swarm_escrow_program"]).write_text("#!/bin/sh\necho sealed >&2\nexit 1\n")
+    assert Runner("swarm_unlock_key", {"rotate": True}, module).run(task_vars=site)["changed"]
+    assert "sealed" in capsys.readouterr().err
 
 
 def test_a_key_that_is_used_again_is_no_longer_retired(site: dict[str, Any]) -> None:

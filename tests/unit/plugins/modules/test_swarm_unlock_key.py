@@ -259,3 +259,19 @@ def test_without_keys_or_escrow_the_proof_alone_removes_the_key_file_copy(host, 
     assert not run_module(module.main, keep_key_file=False, escrow_cluster_id="blue")["changed"]
     assert run_module(module.main, keep_key_file=False)["changed"]
     assert not (host.state.path.parent / "quorate-swarm-node.key").exists()
+
+
+@pytest.mark.parametrize(
+    ("options", "warns"),
+    [
+        ({"rotate": True}, True),
+        ({"rotate": True, "return_key": True}, False),
+        ({"rotate": True, "check": True}, False),
+        ({"autolock": True}, False),
+    ],
+)
+def test_a_new_key_that_nobody_gets_is_a_warning(host, run_module, monkeypatch, options, warns):
+    warnings = []
+    monkeypatch.setattr("ansible.module_utils.basic.AnsibleModule.warn", lambda self, text: warnings.append(text))
+    run_quietly(run_module, **options)
+    assert [OTHER in text for text in warnings] == [True] * warns

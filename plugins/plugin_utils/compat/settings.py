@@ -14,6 +14,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.conversions i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.old_variables import OLD_NAMES, OldName, deprecation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings, is_set
 
+_UNRELATED = "swarm_unrelated_variables"
+#: The old names that another role may use too. Those of the escrow are also the options of a role, whose tasks read them.
+_AMBIGUOUS = frozenset(row.name for row in OLD_NAMES if not row.everywhere)
+
 
 class CompatSettings(Settings):
     """Settings in which a deprecated name sets its replacement. get() raises AnsibleActionFail if its value is invalid."""
@@ -28,8 +32,19 @@ class CompatSettings(Settings):
     def warn_of_old_names(self) -> None:
         """Warn about each old name that is set, whether or not this run reads it. No value is templated."""
         for row in self._old_names:
-            if is_set(self.variables.get(row.name)):
-                self.warn(deprecation(row.name, row.new))
+            if is_set(self.variables.get(row.name)) and not self._is_unrelated(row.name):
+                self._warn_of(row)
+
+    def _warn_of(self, row: OldName) -> None:
+        way_out = f" If it is your own, add its name to {_UNRELATED}." if row.name in _AMBIGUOUS else ""
+        self.warn(deprecation(row.name, row.new) + way_out)
+
+    def _is_unrelated(self, name: str) -> bool:
+        """Whether the user has declared an old name to be a variable of their own."""
+        return name in _AMBIGUOUS and name in self.variables and name in self.get(_UNRELATED)
+
+    def _read(self, name: str) -> t.Any:
+        return None if self._is_unrelated(name) else super()._read(name)
 
     @functools.cached_property
     def _old_names(self) -> list[OldName]:
@@ -51,7 +66,7 @@ class CompatSettings(Settings):
 
     def _with_old_name(self, row: OldName, current: t.Any, explicit: bool) -> t.Any:
         """Apply one old name. It is specific to its operation and so wins, unless only the new one was given with -e."""
-        self.warn(deprecation(row.name, row.new))
+        self._warn_of(row)
         try:
             converted = self._parsed(row.new, row.convert(Given(self._read(row.name), current, self._read)))
         except (TypeError, ValueError) as error:

@@ -173,7 +173,7 @@ argument_specs:
         default: []
         version_added: 1.1.0
       swarm_unrelated_variables:
-        description: Your own variables that should not be reported as misspelt.
+        description: Your own variables that should be neither reported as misspelt nor taken for deprecated names.
         type: list
         elements: str
         default: []

@@ -71,7 +71,23 @@ def collected(directory, keep):
     ],
 )
 def test_an_old_name_applies_and_warns(roles, old, name, expected):
-    assert resolve(roles, old, name) == (expected, [f"{each} is deprecated. Use {name} instead." for each in old])
+    own = "" if "unlock_key_escrow_file" in old else " If it is your own, add its name to swarm_unrelated_variables."
+    assert resolve(roles, old, name) == (
+        expected,
+        [f"{given} is deprecated. Use {name} instead.{own}" for given in old],
+    )
+
+
+@pytest.mark.parametrize("row", [row for row in OLD_NAMES if not row.everywhere], ids=lambda row: row.name)
+def test_an_unrelated_variable_is_no_old_name(row):
+    variables = {row.name: "of another role", "swarm_unrelated_variables": f"other, {row.name}"}
+    assert resolve(row.role, variables, row.new) == resolve(row.role, {}, row.new)
+
+
+def test_an_unrelated_variable_does_not_affect_another_old_name():
+    ours = {"restore_restic": RESTIC}
+    theirs = {"restore_archive_on": "restic", "swarm_unrelated_variables": ["restore_archive_on"]}
+    assert resolve("restore", {**ours, **theirs}, "swarm_archive_restic")[0] == {}
 
 
 @pytest.mark.parametrize(("more", "host"), [({}, ""), ({"host": "store"}, "store")])

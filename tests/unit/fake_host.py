@@ -357,7 +357,7 @@ class FakeHost:
             argv = argv[3:]
         if argv[0] == "systemd-run":
             return self._arm(argv)
-        if argv[:2] == ["dockerd", "--version"]:
+        if Path(argv[0]).name == "dockerd" and argv[1:] == ["--version"]:
             return 0, f"Docker version {self.engine_version}, build 1234567\n", ""
         if argv == ["ip", "-json", "address"]:
             return 0, json.dumps([{"addr_info": [{"local": address} for address in self.addresses]}]), ""

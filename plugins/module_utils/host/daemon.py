@@ -178,10 +178,10 @@ class Daemon:
             shown += _without_comments(Path(path))
         return shown
 
-    def engine_version(self) -> str:
+    def engine_version(self, program: str = "dockerd") -> str:
         """The installed engine version, read from the binary because the engine may be down."""
         attempted = "read the engine's version"
-        out = run_checked(self._run, ["dockerd", "--version"], attempted=attempted, remedy="Install a Docker Engine")
+        out = run_checked(self._run, [program, "--version"], attempted=attempted, remedy="Install a Docker Engine")
         return out.partition("version ")[2].partition(",")[0].strip()
 
     def stop(self, *, looked_at_later: bool = False) -> None:

@@ -71,10 +71,32 @@ class DaemonConfig:
     @property
     def live_restore_source(self) -> str:
         """Where live-restore is enabled; empty if it is not."""
-        if self.settings.get("live-restore") is True:
-            return str(self.path)
-        is_flag = self.flags.get("live-restore", ["false"])[-1].lower() in ("true", "t", "1")
-        return "the command line of dockerd" if is_flag else ""
+        return self._source("live-restore") if self.is_enabled("live-restore", default=False) else ""
+
+    @property
+    def nftables_source(self) -> str:
+        """Where nftables is chosen as the firewall backend; empty if it is not."""
+        return self._source("firewall-backend") if self._value("firewall-backend") == "nftables" else ""
+
+    def is_enabled(self, name: str, *, default: bool) -> bool:
+        """The value of a boolean option."""
+        value = self._value(name)
+        return default if value is None else _is_true(value)
+
+    def has_feature(self, name: str) -> bool:
+        """Whether a feature is switched on in the file, or with `--feature NAME[=BOOLEAN]`."""
+        in_file = self.settings.get("features")
+        features = dict(in_file) if isinstance(in_file, dict) else {}
+        for flag in self.flags.get("feature", ()):
+            feature, dummy, value = flag.partition("=")
+            features[feature] = value or True
+        return _is_true(features.get(name))
+
+    def _value(self, name: str) -> t.Any:
+        return self.flags[name][-1] if name in self.flags else self.settings.get(name)
+
+    def _source(self, name: str) -> str:
+        return "the command line of dockerd" if name in self.flags else str(self.path)
 
     @property
     def api_addresses(self) -> list[str]:
@@ -144,6 +166,10 @@ def _words(text: str) -> list[str]:
     with contextlib.suppress(ValueError):
         return shlex.split(text)
     return text.split()
+
+
+def _is_true(value: object) -> bool:
+    return str(value).lower() in ("true", "t", "1")
 
 
 def _is_dockerd(argv: t.Sequence[str]) -> bool:

@@ -20,10 +20,7 @@ _LEGACY_TABLES = Path("/proc/net/ip_tables_names")
 
 def uses_iptables(config: DaemonConfig) -> bool:
     """Whether the engine is configured to write iptables rules."""
-    is_off = config.settings.get("iptables") is False
-    is_off = is_off or config.flags.get("iptables", ["true"])[-1].lower() in ("false", "f", "0")
-    backends = [config.settings.get("firewall-backend"), *config.flags.get("firewall-backend", ())]
-    return not is_off and "nftables" not in backends
+    return config.is_enabled("iptables", default=True) and not config.nftables_source
 
 
 def has_engine_rules(run: Runner, *, masquerades: bool) -> bool | None:

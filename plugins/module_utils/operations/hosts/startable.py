@@ -17,10 +17,10 @@ from pathlib import Path
 
 from ...address import host_of
 from ...encoding import encode
-from ...engine.model import LocalState
+from ...engine.model import LocalState, version_tuple
 from ...errors import MissingLibrary, Refused, SwarmError, Unreachable, Unsettled
 from ...file_names import DOCKER_STATE, NODE_CERTIFICATE, RAFT, WAL
-from ...host.daemon_config import read_config
+from ...host.daemon_config import DaemonConfig, read_config
 from ...host.unsupported import REMEDY, unsupported_engine
 from ...module import Host
 from ...results.info import ADDRESS, CERTIFICATE, CONFIGURATION, RAFT_STORE, STATE, StartProblem
@@ -33,6 +33,9 @@ KINDS = (CONFIGURATION, ADDRESS, STATE, CERTIFICATE, RAFT_STORE)
 _CONFIRM = 3.0
 #: Seconds for a node to get the certificate of its new role.
 _ROLE_CHANGE = 30.0
+#: The first engine with the feature swarm-nftables, and the first that may accept nftables in a swarm without it.
+_NFTABLES_FEATURE = (29, 6)
+_NFTABLES_UNKNOWN = (29, 10)
 _REPAIR = "Run quorate.swarm.repair, which first shows what it would change"
 _REPAIR_MANAGER = f"Do not start or restart this engine. {_REPAIR}"
 _SET_CLOCK = "Set the clock of this host: timedatectl set-ntp true"
@@ -89,12 +92,30 @@ def _configuration_problems(host: Host) -> t.Iterator[StartProblem]:
         rejection = config.rejection(host.run)
         if rejection:
             yield StartProblem(CONFIGURATION, rejection, remedy)
+        else:
+            yield from _firewall_problems(host, config)
         for address in config.api_addresses:
             if _is_gone(host, address):
                 yield StartProblem(CONFIGURATION, f"the API address {address} is not on this host", remedy)
     if live_restore:
         message = f"live-restore is enabled in {live_restore}, which is incompatible with swarm mode"
         yield StartProblem(CONFIGURATION, message, f"Remove live-restore from {live_restore}")
+
+
+def _firewall_problems(host: Host, config: DaemonConfig) -> t.Iterator[StartProblem]:
+    """The rule of IsSwarmCompatible() in moby's daemon/config, which `dockerd --validate` does not apply."""
+    source = config.nftables_source
+    if not source or not config.is_enabled("iptables", default=True):
+        return
+    version = version_tuple(host.daemon.engine_version(config.argv[0]))
+    if version >= _NFTABLES_FEATURE and config.has_feature("swarm-nftables"):
+        return
+    setting = f"firewall-backend is nftables in {source}"
+    remedy = f"Remove firewall-backend from {source}"
+    if version < _NFTABLES_UNKNOWN:
+        yield StartProblem(CONFIGURATION, f"{setting}, which is incompatible with swarm mode", remedy)
+    elif "nftables" not in (_info(host).get("FirewallBackend") or {}).get("Driver", ""):
+        host.warn(f"{setting}, which may keep this engine from starting in a swarm. {remedy} if it does.")
 
 
 def _state_problems(host: Host, *, with_raft: bool) -> t.Iterator[StartProblem]:

@@ -191,3 +191,41 @@ def test_a_rootless_engine_is_not_restarted(machine):
     host.params["docker_host"] = "unix:///run/user/1000/docker.sock"
     with pytest.raises(Refused, match="rootless mode, which is not supported"):
         require_startable(host, kinds=[CONFIGURATION])
+
+
+NFTABLES = {"firewall-backend": "nftables"}
+
+
+@pytest.mark.parametrize(
+    "version, settings, flags, is_refused",
+    [
+        ("29.7.2", NFTABLES, "", True),
+        ("29.7.2", {}, "--firewall-backend nftables", True),
+        ("29.7.2", {"firewall-backend": "iptables"}, "", False),
+        ("29.7.2", {**NFTABLES, "iptables": False}, "", False),
+        ("29.7.2", {**NFTABLES, "ip6tables": False}, "", True),
+        ("29.7.2", NFTABLES, "--iptables=false", False),
+        ("29.7.2", {**NFTABLES, "features": {"swarm-nftables": True}}, "", False),
+        ("29.7.2", {**NFTABLES, "features": {"swarm-nftables": False}}, "", True),
+        ("29.7.2", NFTABLES, "--feature swarm-nftables --feature cdi=false", False),
+        ("29.7.2", NFTABLES, "--feature=swarm-nftables=true", False),
+        ("29.7.2", NFTABLES, "--feature swarm-nftables=false", True),
+        ("29.0.0", {**NFTABLES, "features": {"swarm-nftables": True}}, "", True),
+    ],
+)
+def test_nftables(machine, version, settings, flags, is_refused):
+    """The verdicts are those of IsSwarmCompatible() in moby's daemon/config."""
+    data_root.DAEMON_JSON.write_text(json.dumps(settings))
+    machine.engine_version = version
+    machine.command += f" {flags}"
+    assert ["firewall-backend is nftables" in problem for problem in machine.problems()] == [True] * is_refused
+
+
+@pytest.mark.parametrize("driver, warns", [("iptables", True), ("nftables", False), ("nftables+firewalld", False)])
+def test_an_engine_that_may_accept_nftables_gets_a_warning_until_it_runs_with_them(machine, driver, warns):
+    data_root.DAEMON_JSON.write_text(json.dumps(NFTABLES))
+    machine.engine_version = "29.10.1"
+    machine.api.answers["/info"][1]["FirewallBackend"] = {"Driver": driver}
+    warnings = []
+    assert start_problems(machine.as_seen(warnings=warnings)) == []
+    assert bool(warnings) == warns

@@ -94,7 +94,7 @@ class ActionModule(ActionBase):
         try:
             warn_of_volatile_output(settings, operation)
             play = self._play(args, phase, settings)
-            play.command = repeated_command(context.CLIARGS, commands.access_options())
+            play.command = "" if commands.is_job else repeated_command(context.CLIARGS, commands.access_options())
             if SUMMARY_IS_ACTIVE.is_set():
                 names = names_of(play)
                 result[DIGEST] = encode(names)  # a refusal names nodes too
@@ -183,6 +183,8 @@ class ActionModule(ActionBase):
 
 def _confirmation(operation: str, commands: PrintedCommands) -> NextStep:
     variable = f"{operation}_confirmed"
+    if commands.is_job:
+        return NextStep("carry out the plan, launch a job with the same limit and variables, and", f"{variable}: true")
     if command := confirming_command(variable, context.CLIARGS, commands.access_options()):
         return NextStep("carry out the plan", command)
     return NextStep("carry out the plan, repeat your command with", f"-e {variable}=true")

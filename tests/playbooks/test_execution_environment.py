@@ -81,3 +81,12 @@ def test_metrics_and_reports_are_written_with_a_warning(site, playbook):
     run = site.play(playbook, **case.options)
     assert run.status == 0 and case.done(), run.output
     assert said(run).count(REFUSAL) == 1, run.output
+
+
+def test_a_plan_names_the_variable_for_the_next_job(site):
+    case = CASES["move_data"](site)
+    start_job(site)
+    run = site.play("move_data", "move_data=service/db", "move_data_target=m2")
+    assert run.status == 2 and not case.done()
+    assert "launch a job with the same limit and variables, and: move_data_confirmed: true" in said(run)
+    assert "ansible-playbook -i /" not in run.output

@@ -17,6 +17,9 @@ import typing as t
 from ansible import context
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
+    is_execution_environment,
+)
 
 _PROGRAM = re.compile(
     r"\bansible-playbook(?= quorate\.swarm\.(\w*))|(?<![\w/.-])ansible(?= [^-\s]\S* (?:--become|-a|-m) )"
@@ -55,7 +58,10 @@ class PrintedCommands:
     """Completes the commands in the messages of one task."""
 
     def __init__(self, plugin: t.Any, variables: t.Mapping[str, t.Any]) -> None:
-        self._plugin, self._variables = plugin, variables
+        self._plugin = plugin
+        self._variables = variables
+        #: Whether the files on the command line belong to a job, and are deleted with it.
+        self.is_job = is_execution_environment(variables)
 
     def complete(self, text: str) -> str:
         """Add the options of this run to each command that lacks them."""
@@ -71,6 +77,8 @@ class PrintedCommands:
 
     def access_options(self) -> list[str]:
         """The inventory, the login options and the vault options of this run."""
+        if self.is_job:  # without -i, a pasted command could reach the swarms of another inventory
+            return ["-i", "YOUR_INVENTORY"]
         options = []
         for source in self._variables.get("ansible_inventory_sources") or ():
             options += ["-i", str(source)]
@@ -84,7 +92,9 @@ class PrintedCommands:
 
     @functools.cached_property
     def _files(self) -> dict[str, t.Mapping[str, t.Any]]:
-        """The variables of each file that was given with -e."""
+        """The variables of each file that was given with -e, and outlives the run."""
+        if self.is_job:
+            return {}
         given = (each[1:] for each in context.CLIARGS.get("extra_vars") or () if each.startswith("@"))
         paths = filter(os.path.isfile, (os.path.abspath(os.path.expanduser(each)) for each in given))
         return {path: self._plugin._loader.load_from_file(path) or {} for path in paths}

@@ -10,6 +10,9 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
+    is_execution_environment,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 PERSISTENT_PATHS = "swarm_persistent_paths"
@@ -26,22 +29,9 @@ _OUTPUTS = {
 }
 
 
-def is_execution_environment(settings: Settings) -> bool:
-    """Whether this is a job of AWX, or one that ansible-runner has started in a container.
-
-    AWX 24.6.1 sets AWX_PRIVATE_DATA_DIR (BaseTask.build_env) and awx_job_id (UnifiedJob.awx_meta_vars) in every job.
-    ansible-runner 2.4 always sets AWX_ISOLATED_DATA_DIR, in a container to /runner/artifacts/ID (config/_base.py).
-    """
-    return (
-        "AWX_PRIVATE_DATA_DIR" in os.environ
-        or settings.is_given("awx_job_id")
-        or os.environ.get("AWX_ISOLATED_DATA_DIR", "").startswith("/runner/artifacts/")
-    )
-
-
 def volatile_refusal(settings: Settings, path: str, instead: str = "Use storage on another host") -> Refused | None:
     """Why nothing may be stored at a path of the controller; None if it outlives the run, or is empty."""
-    if not path or not is_execution_environment(settings):
+    if not path or not is_execution_environment(settings.variables):
         return None
     attempted, real = f"write to {path} on the controller", Path(os.path.realpath(parse_path(path)))
     declared = [Path(os.path.realpath(parse_path(each))) for each in settings.get(PERSISTENT_PATHS)]
@@ -68,7 +58,7 @@ def escrow_refusal(settings: Settings, path: str = "") -> Refused | None:
 
 def warn_of_volatile_output(settings: Settings, operation: str) -> None:
     """Warn if the operation's report or metrics will be deleted with the job. A later task may still collect them."""
-    if operation not in _OUTPUTS or not is_execution_environment(settings):
+    if operation not in _OUTPUTS or not is_execution_environment(settings.variables):
         return
     path, host = _OUTPUTS[operation]
     if host and settings.get(host) != "localhost":

@@ -26,7 +26,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
     main_repository,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import is_execution_environment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
+    is_execution_environment,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import DECLARATIONS, Settings
 
 #: The only variables of a backend whose values are printed.
@@ -63,7 +65,7 @@ class Site:
 
     @classmethod
     def of(cls, settings: Settings) -> Site:
-        controller = "AWX" if is_execution_environment(settings) else socket.gethostname()
+        controller = "AWX" if is_execution_environment(settings.variables) else socket.gethostname()
         kept_in = settings.get("swarm_secrets_kept_in") or ""
         notes = kept_in if isinstance(kept_in, t.Mapping) else {"default": kept_in}
         site = cls(controller, _escrow(settings, controller), {str(name): str(text) for name, text in notes.items()})

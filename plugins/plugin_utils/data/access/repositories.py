@@ -12,7 +12,9 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import is_execution_environment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
+    is_execution_environment,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 COPIES, USE_COPY = "swarm_data_copies", "swarm_data_use_copy"
@@ -66,7 +68,7 @@ def _identities(repository: Repository) -> set[str]:
 
 def main_repository(settings: Settings) -> Repository:
     """The repository that backups write to. Raises Refused."""
-    if not settings.get(MAIN) and is_execution_environment(settings):
+    if not settings.get(MAIN) and is_execution_environment(settings.variables):
         remedy = "Set it to a dictionary with repository, such as s3:HOST/BUCKET, and password"
         raise Refused(f"use {MAIN}", "it is not set", remedy)
     return Repository.parse(settings.get(MAIN))

@@ -59,6 +59,14 @@ def test_neither_secrets_nor_consent_are_repeated(commands, tmp_path):
     assert parsed(printed)["extra_vars"] == [f"@{tmp_path}/site", "ansible_user=admin"] and "hunter2" not in printed
 
 
+def test_the_files_of_an_awx_job_are_not_named(commands, tmp_path, monkeypatch):
+    monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", str(tmp_path))
+    (tmp_path / "extravars").write_text("swarm_managers_group: blue")
+    options = f"-i {tmp_path}/inventory -e @{tmp_path}/extravars --private-key {tmp_path}/key -l m1"
+    printed = commands(options, swarm_managers_group="blue").complete(UNLOCK)
+    assert parsed(printed) == parsed(f"{UNLOCK} -i YOUR_INVENTORY -e swarm_managers_group=blue -l m1")
+
+
 def test_only_the_messages_of_a_result_change(commands):
     result = commands("-i /hosts").complete_result({"found": [{"remedy": "ansible m1 -a id", "dump": UNLOCK}]})
     assert result == {"found": [{"remedy": "ansible -i /hosts m1 -a id", "dump": UNLOCK}]}

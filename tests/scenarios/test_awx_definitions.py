@@ -75,6 +75,7 @@ def test_credential_for_the_unlock_keys(declared: tuple[str, Controller]) -> Non
 
 def test_the_inventory_keeps_its_own_variables(declared):
     assert json.loads(declared[1].named("inventories")["Docker Swarm"]["variables"]) == {
+        "ansible_pipelining": True,
         "swarm_escrow_program": "escrow.py",
         "rotate_unlock_key_policy": "older_than",
         "health_backup_hours": 50,

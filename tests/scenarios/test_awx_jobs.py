@@ -86,7 +86,7 @@ def awx(lab, buckets, chat, monitors, tmp_path_factory):
         (variables / "secrets.yml").write_text("".join(encrypted(folder, *secret) for secret in secrets.items()))
         (variables / "site.json").write_text(json.dumps(SITE))
         jobs.secrets = [*secrets.values(), chat[0], TOKEN]
-        jobs.import_inventory(lab.inventory())
+        jobs.import_inventory(lab.inventory().replace("ansible_pipelining=true", ""))
         yield jobs
 
 
@@ -121,6 +121,17 @@ def test_prepare_and_the_first_keys(awx, lab, tmp_path):
     succeed(awx, "Swarm key rotation", rotate_unlock_key_policy="always")
     exported = vault(tmp_path, "decrypt", text=lab.host("w1").run("cat /root/swarm-escrow.vault").stdout)
     assert [entry["key"] for entry in json.loads(exported)["unlock_keys"]] == [key_of(lab.host("m1")), first]
+
+
+def test_no_module_is_written_to_a_node_where_a_cancelled_job_would_leave_it(awx, lab):
+    command = {"ansible.builtin.shell": "! ls ~/.ansible/tmp/*/AnsiballZ_*"}
+    play = awx.project / "prepare.yml"
+    original = play.read_text()
+    play.write_text(json.dumps([{"hosts": "m1", "gather_facts": False, "tasks": [command]}]))
+    try:
+        awx.launch("Swarm prepare")
+    finally:
+        play.write_text(original)
 
 
 def test_the_notification_has_the_failures_of_health(awx, chat):
@@ -185,6 +196,8 @@ def test_files_and_a_volume_are_restored(awx, lab):
         "Swarm restore files", restore_files_source="shop", restore_files_host="w1", restore_files_directory="/srv"
     )
     assert lab.host("w1").run("cat /srv/shop.restored-*/orders").stdout == "42\n"
+    plan = awx.launch("Swarm restore data", fails=True, restore_data="volume/shop").output
+    assert "restore_data_confirmed: true" in plan and "env/extravars" not in plan
     awx.launch("Swarm restore data", restore_data="volume/shop", restore_data_confirmed="true")
     assert damage.in_task(lab.host("m1"), "shop", "cat /data/orders") == "42"
 

@@ -78,7 +78,7 @@ DAEMON: dict[str, t.Any] = {
     "state_directory": {"type": "path"},
 }
 
-#: The action plugin takes this out and adds the keys instead, but for `swarm_unlock_key`, from whose result it takes the key.
+#: The action plugin adds the keys. A module gets this option only if the plugin will take a key out of its result.
 ESCROW: dict[str, t.Any] = {"escrow_cluster_id": {"type": "str"}}
 UNLOCK_KEYS: dict[str, t.Any] = {
     "unlock_keys": {"type": "list", "elements": "str", "default": [], "no_log": True, "aliases": ["unlock_key"]}

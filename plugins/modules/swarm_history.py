@@ -155,6 +155,7 @@ from ..module_utils.errors import BadArchive, SwarmError
 from ..module_utils.file_names import NODE_KEY
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups.check import open_in_work_folder
+from ..module_utils.operations.keys.own_keys import with_recovered_key
 from ..module_utils.parsing.object_names import ObjectName, nearest_names, parse_object_names, resolve, suggestion
 from ..module_utils.parsing.times import parse_time
 from ..module_utils.raft.history import ObjectEvent, RaftHistory, differences, history
@@ -187,8 +188,9 @@ def list_changes(host: Host) -> HistoryResult:
         log = read_archive(host, params["archive"], keys)
     else:
         own = own_keys(host)
+        state_keys = with_recovered_key(host, [*keys, *(own or [])])
         log = wait_for(
-            lambda: read(host, host.state.path, [*keys, *(own or [])], is_led=own is not None),
+            lambda: read(host, host.state.path, state_keys, is_led=own is not None),
             bool,
             attempted=f"read the log in {host.state.path}",
             timeout=10,

@@ -114,9 +114,14 @@ unlock_key_fingerprint:
 recovered:
   description:
     - Whether none of O(unlock_keys) matched and the key was recovered from the manager's disk, after an interrupted
-      rotation. Store it in the escrow with P(quorate.swarm.rotate_unlock_key#role).
+      rotation. Finish that with P(quorate.swarm.rotate_unlock_key#role).
   returned: always
   type: bool
+escrowed:
+  description: The recovered key was stored in the escrow.
+  returned: when a key was recovered and stored under O(escrow_cluster_id)
+  type: bool
+  version_added: 1.3.0
 cluster_id: {description: ID of the swarm., returned: always, type: str}
 kek_version: {description: Version index at which this manager adopted its unlock key., returned: always, type: int}
 steps:

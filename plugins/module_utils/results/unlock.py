@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import dataclasses
 
+from ..encoding import OMIT_NONE
+
 
 @dataclasses.dataclass(frozen=True)
 class QuorumNumbers:
@@ -34,3 +36,5 @@ class UnlockResult(UnlockFacts):
     outcome: str  #: unlocked, unlocked_without_quorum, already_unlocked or locked_again
     stuck: bool  #: whether an unlock that waits for a quorum blocks the engine
     changed: bool = False
+    #: True if a recovered key was stored in the escrow. The action plugin adds it.
+    escrowed: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)

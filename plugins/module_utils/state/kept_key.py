@@ -12,14 +12,23 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
-from ..errors import PermissionDenied, Refused, SwarmError
+from ..errors import BadArchive, PermissionDenied, Refused, SwarmError
 from ..file_names import NODE_KEY
 from ..host.disk import replace_file
+from ..parsing.keys import PREFIX
 from ..raft import store as raft_store
+from ..raft.salvage import salvage
+from ..raft.seal import RaftKeys
 from . import node_keys
 
 #: The copy, beside the state directory: an engine may empty that (docs/how_swarm_behaves.md, Unlock).
 _COPY = "quorate-swarm-node.key"
+#: Carries a recovered key from a module to its action plugin, which removes it from the result.
+RESULT_FIELD = "recovered_key"
+NOT_STORED = (
+    "The unlock key of an interrupted rotation was recovered from this manager's disk, but is not stored. "
+    "Run quorate.swarm.rotate_unlock_key as soon as the swarm has a quorum."
+)
 
 
 def read_key_file(path: Path) -> bytes:
@@ -69,26 +78,47 @@ def discard(state_directory: Path) -> bool:
     return True
 
 
-def lost_key(state_directory: Path, keys: t.Iterable[bytes]) -> bytes | None:
+def lost_key(state_directory: Path, keys: t.Collection[bytes]) -> bytes | None:
     """Recover the unlock key of a rotation that was interrupted before the new key was stored.
 
     Args:
-        state_directory: The directory of a locked manager, whose engine does not touch the raft store.
+        state_directory: The directory of a manager.
         keys: Older unlock keys.
 
-    Returns: the 32 bytes of the key, verified against the key file; None when there is no copy, no key opens it, or it is not
-        in the raft store.
+    Returns: the 32 bytes of the key, verified against the key file; None when one of the keys opens the key file, there
+        is no copy, no key opens the copy, or the new key is not in the raft store.
     """
     try:
         copy = node_keys.parse_node_key(read_key_file(_path(state_directory)))
         node_key = node_keys.parse_node_key(read_key_file(state_directory / NODE_KEY))
+        if any(node_keys.opens(node_key, key) for key in keys):
+            return None
         for key in keys:
             if node_keys.opens(copy, key):
-                found = raft_store.contents(state_directory, node_keys.raft_keys(copy, key)).recent_unlock_keys
-                return next((each for each in reversed(found) if node_keys.opens(node_key, each)), None)
+                found = _stored_unlock_keys(state_directory, node_keys.raft_keys(copy, key))
+                return next((stored for stored in found if node_keys.opens(node_key, stored)), None)
     except SwarmError:
         pass  # nothing can be recovered from a damaged copy or store
     return None
+
+
+def for_result(key: bytes) -> str:
+    """Encode a key for RESULT_FIELD. Ansible would mask its usual spelling; the prefix lets the controller mask this one."""
+    return PREFIX + key.hex()
+
+
+def from_result(text: str) -> bytes:
+    return bytes.fromhex(text[len(PREFIX) :])
+
+
+def _stored_unlock_keys(state_directory: Path, keys: RaftKeys) -> list[bytes]:
+    """Return the recent unlock keys in a raft store, which may be damaged or in use."""
+    try:
+        return raft_store.contents(state_directory, keys).recent_unlock_keys
+    except BadArchive:
+        saved = salvage(state_directory, keys)
+    objects = [*saved.swarm.objects.values(), *(change.object for dummy, change in saved.behind)]
+    return [key for found in objects if found.cluster for key in found.cluster.unlock_keys]
 
 
 def _path(state_directory: Path) -> Path:

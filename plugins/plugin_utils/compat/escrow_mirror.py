@@ -79,6 +79,8 @@ class EscrowMirror:
 class MirroredEscrow(Escrow):
     """The escrow of unlock_key_escrow_tasks. Changes reach the store when the calling role saves the mirror."""
 
+    stores_at_once = False
+
     def __init__(self, mirror: EscrowMirror) -> None:
         super().__init__(mirror.file)
         self._mirror = mirror

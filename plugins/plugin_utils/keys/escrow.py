@@ -189,6 +189,8 @@ class ProgramStore:
 class Escrow:
     """The stored unlock keys of all swarms. No key is ever removed."""
 
+    stores_at_once = True  #: whether a key is safe when add() returns
+
     def __init__(self, store: Store, write_refusal: Refused | None = None) -> None:
         self._store = store
         self._write_refusal = write_refusal

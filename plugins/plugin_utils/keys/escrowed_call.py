@@ -10,11 +10,18 @@ import dataclasses
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.utils.display import Display
 
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, Refused, SwarmError, WrongKey, failure
-from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
+    BadEscrow,
+    Refused,
+    SwarmError,
+    WrongKey,
+    failure,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.state import kept_key, node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow, EscrowedKey, without_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import KEY_OPTIONS, SHARED_OPTIONS
 
@@ -24,6 +31,8 @@ ANY_SWARM = "any"
 CHANGING_OPTIONS = frozenset({"autolock", "rotate", "keep_key_file"})
 #: A task without run_once changes the key on every manager at once. Docker recommends at most seven managers.
 _ATTEMPTS = 7
+#: The modules that open a manager's own state without a quorum, and may recover the key of an interrupted rotation.
+_RECOVERING = frozenset({"history", "move", "recover", "repair", "unlock", "worker_identity"})
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,7 +55,11 @@ class EscrowedCall:
         if self.escrow is None:
             return self.execute(options)
         entries = self.escrow.entries("" if self.cluster_id == ANY_SWARM else self.cluster_id)
-        return self.execute(self._with_keys(options, entries))
+        options = self._with_keys(options, entries)
+        can_store = self.escrow.stores_at_once and self.cluster_id != ANY_SWARM and not self.is_async
+        if self.module in _RECOVERING and entries and can_store:
+            return self._run_and_escrow_recovered(options, self.escrow)
+        return self.execute(options)
 
     def run_for_own_swarm(self, options: Json) -> Json:
         """Run swarm_unlock_key with the cluster ID that the manager reports.
@@ -66,6 +79,7 @@ class EscrowedCall:
                 return stored
             current = stored["unlock_key_fingerprint"]
             result = call._run_and_escrow({**options, "current_fingerprint": current})
+            result["changed"] = bool(result.get("changed") or stored.get("changed"))
             if result.get("error") != "refused" or result.get("unlock_key_fingerprint") == current:
                 break
         return result
@@ -116,7 +130,30 @@ class EscrowedCall:
             except SwarmError as error:
                 result.update(failure(error))
                 result["msg"] += f" Only the swarm has the key {fingerprint}: run this again."
+            else:
+                result["changed"] = result.get("changed") or not self.check
+                if options.get("keep_key_file") is False and self.escrow.stores_at_once and not self.check:
+                    self._discard_key_file_copy(options, key)
         return {**result, "escrow": encode([entry.shown() for entry in entries])}
+
+    def _run_and_escrow_recovered(self, options: Json, escrow: Escrow) -> Json:
+        """Run a module, and store the key that it has recovered, if any. A failed write must not stop a recovery."""
+        result = self.execute({**options, "escrow_cluster_id": self.cluster_id})
+        recovered = result.pop(kept_key.RESULT_FIELD, "")
+        if recovered and not self.check:
+            key = node_keys.unlock_key_text(kept_key.from_result(recovered))
+            register_secret(key)
+            try:
+                escrow.add(self.cluster_id, [key], in_use=True)
+                result.update(escrowed=True, changed=True)
+            except SwarmError as error:
+                Display().warning(f"{error} {kept_key.NOT_STORED}")
+        return _masked(result)
+
+    def _discard_key_file_copy(self, options: Json, key: str) -> None:
+        """The module has kept the copy, because the key was not stored yet. The old key must not keep opening the store."""
+        changed = {"keep_key_file": False, "unlock_keys": [key], "current_fingerprint": None, "return_key": False}
+        self.execute({**_read_only(options), **changed})
 
     def _with_keys(self, options: Json, entries: t.Sequence[EscrowedKey]) -> Json:
         """Add the escrowed keys to the options. A backup needs only their fingerprints."""

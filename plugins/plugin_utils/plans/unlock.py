@@ -322,11 +322,14 @@ def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leade
         return "FAILED: it is unlocked, but has not found the leader of its swarm; see the journal of its engine"
     if not status.is_unlocked:
         return f"FAILED: {status.description}"
-    attempt = if_returned(play.outcome("tried", UnlockResult, host), UnlockFacts)
+    outcome = play.outcome("tried", UnlockResult, host)
+    attempt = if_returned(outcome, UnlockFacts)
     text = "was not locked"
     if attempt and attempt.unlock_key_fingerprint:
         text = f"{'would be unlocked' if play.check else 'unlocked'} with key {attempt.unlock_key_fingerprint}"
-    if attempt and attempt.recovered:
+    if outcome.value and outcome.value.escrowed:
+        text += ", which was recovered after an interrupted rotation and is now in the escrow; run quorate.swarm.rotate_unlock_key"
+    elif attempt and attempt.recovered:
         text += (
             ", which is not stored anywhere because a rotation was interrupted; run quorate.swarm.rotate_unlock_key now"
         )

@@ -12,7 +12,7 @@ from ...engine.model import LocalState
 from ...engine.quorum import QuorumHealth, majority
 from ...engine.storage import Policy
 from ...engine.survey import DECISIVE, survey
-from ...errors import EngineError, NotAManager, Refused, SwarmError, Unreachable, Unsettled, WrongKey
+from ...errors import EngineError, NotAManager, Refused, SwarmError, Unreachable, Unsettled
 from ...file_names import NODE_KEY
 from ...host.critical import Steps
 from ...module import Host
@@ -24,6 +24,7 @@ from ..hosts.restart import restart_engine
 from ..hosts.standalone import start_containers
 from ..hosts.startable import require_startable
 from ..workloads.outage_hold import hold_after_outage
+from .own_keys import with_recovered_key
 
 _UNLOCK = "unlock this manager"
 #: States of a manager that is unlocked, and whose swarm has no leader that is known to it.
@@ -147,15 +148,9 @@ def _find_key(host: Host, facts: UnlockFacts) -> bytes | None:
             f"the engine reports that it is locked, but {path} is not sealed, so it is not the key file of this engine",
             "Set state_directory to this engine's state directory",
         )
-    try:
-        return node_keys.fitting_key(node_key, keys, attempted=_UNLOCK)
-    except WrongKey:
-        found = kept_key.lost_key(directory, keys)
-        if found is None:
-            raise
-        facts.recovered = True
-        host.hide(node_keys.unlock_key_text(found))
-        return found
+    key = node_keys.fitting_key(node_key, with_recovered_key(host, keys), attempted=_UNLOCK)
+    facts.recovered = key not in keys
+    return key
 
 
 def _require_member(local: LocalState) -> None:

@@ -51,6 +51,7 @@ from ..hosts.forwarding import own_addresses
 from ..hosts.restart import heal_down_node
 from ..hosts.standalone import remember_containers, start_containers
 from ..hosts.startable import require_startable
+from ..keys.own_keys import goes_to_escrow
 from ..workloads.half_prepared import remove_half_prepared
 from ..workloads.hold import hold
 from . import grace_period, settings_file
@@ -403,7 +404,9 @@ class ForceNewCluster:
     def _report_unknown_key(self) -> None:
         """Warn if the manager will need an unlock key that this run was not given."""
         key = self.lone.key
-        if key is not None and key not in parse_unlock_keys(self.params["unlock_keys"]):
+        if key is None or goes_to_escrow(self.host, key):
+            return
+        if key not in parse_unlock_keys(self.params["unlock_keys"]):
             self.host.hide(unlock_key_text(key))
             self.host.warn(
                 f"The swarm now has the unlock key {fingerprint(key)}, which is not among the keys that were given. "

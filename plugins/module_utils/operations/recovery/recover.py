@@ -26,6 +26,7 @@ from ...state import kept_key, node_keys
 from ...state.facts import StateFacts, check_state, read_state
 from ...state.inventory import uncommitted_facts
 from ...wait import watch
+from ..keys.own_keys import with_recovered_key
 from . import settings_file
 from .changed_settings import are_changed, put_back
 from .fence import probe_all
@@ -152,7 +153,7 @@ class Recover(ForceNewCluster):
     def open_state(self, keys: t.Collection[bytes], *, attempted: str) -> StateFacts:
         """Decode this host's state directory with the unlock key that fits. Raises WrongKey."""
         node_key = node_keys.parse_node_key(kept_key.read_key_file(self.state.path / NODE_KEY))
-        self._key = node_keys.fitting_key(node_key, keys, attempted=attempted)
+        self._key = node_keys.fitting_key(node_key, with_recovered_key(self.host, keys), attempted=attempted)
         self.use_key(self._key)
         self.old_key = node_keys.unlock_key_text(self._key) if self._key else ""
         return read_state(self.state.path, unlock_key=self._key, live=True, decode=True)

@@ -26,6 +26,7 @@ from ...state.network_settings import NetworkSettings
 from ...state.suspension import current_state, suspended_quarantines
 from ...state.task_database import task_database_damage
 from ..hosts.startable import start_problems
+from ..keys.own_keys import with_recovered_key
 from . import crashes, files, root_ca
 from .loss import loss_of
 from .stored import ATTEMPTED, StoredState
@@ -47,7 +48,7 @@ def read_stored_state(host: Host, *, is_manager: bool) -> StoredState:
         if own:
             host.hide(own)
             texts.append(own)
-    return StoredState(current_state(host.state.path), node_keys.parse_unlock_keys(texts))
+    return StoredState(current_state(host.state.path), with_recovered_key(host, node_keys.parse_unlock_keys(texts)))
 
 
 def engine_state(host: Host) -> tuple[str, str]:
@@ -266,11 +267,11 @@ class Diagnosis:
         )
 
     def _require_given_key(self) -> None:
-        """Require that the unlock key is among the module's options.
+        """Require that the unlock key is among the module's options, or can be recovered with them.
 
         All managers will stop, so the unlock key must not exist only in their memory. Raises WrongKey.
         """
-        given = node_keys.parse_unlock_keys(self._host.params["unlock_keys"])
+        given = with_recovered_key(self._host, node_keys.parse_unlock_keys(self._host.params["unlock_keys"]))
         node_keys.fitting_key(t.cast(node_keys.NodeKey, self.stored.key.value), given, attempted=ATTEMPTED)
 
     def _require_startable(self) -> None:

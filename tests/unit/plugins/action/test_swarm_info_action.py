@@ -26,7 +26,7 @@ from ansible_collections.quorate.swarm.plugins.action import (
     swarm_data_move,
     swarm_info,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.module_utils.state import kept_key, node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls import module_action
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import escrow as escrows
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SHARED_OPTIONS
@@ -207,7 +207,7 @@ def test_each_module_that_runs_on_a_host_has_this_plugin() -> None:
 
 def test_a_module_gets_the_keys_of_its_swarm_alone(site: dict[str, Any]) -> None:
     plugin = Runner("swarm_unlock", {"escrow_cluster_id": CLUSTER, "unlock_keys": ["given"]}, dict)
-    assert plugin.run(task_vars=site) == {"unlock_keys": ["given", *KEYS]}
+    assert plugin.run(task_vars=site) == {"unlock_keys": ["given", *KEYS], "escrow_cluster_id": CLUSTER}
     plugin = Runner("swarm_unlock", {"escrow_cluster_id": "b" * 25}, dict)
     assert plugin.run(task_vars=site) == {"unlock_keys": []}
 
@@ -297,6 +297,26 @@ def test_an_unusable_escrow_that_the_task_did_not_ask_for_is_a_warning(site, cap
     Path(site["swarm_escrow_program"]).write_text("#!/bin/sh\necho sealed >&2\nexit 1\n")
     assert Runner("swarm_unlock_key", {"rotate": True}, module).run(task_vars=site)["changed"]
     assert "sealed" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("name", ["swarm_unlock", "swarm_recover", "swarm_move", "swarm_repair", "swarm_history"])
+@pytest.mark.parametrize("situation", ["usual", "check", "broken escrow"])
+def test_a_recovered_key_is_stored_and_never_shown(site, name, situation):
+    def module(options):
+        if situation == "broken escrow":
+            program.write_text("#!/bin/sh\nexit 1\n")
+        recovered = kept_key.for_result(node_keys.parse_unlock_key(NEW[0]))
+        return {"recovered_key": recovered, "module_stdout": recovered}
+
+    program = Path(site["swarm_escrow_program"])
+    working = program.read_text()
+    plugin = Runner(name, {"escrow_cluster_id": CLUSTER}, module)
+    plugin._task.check_mode = situation == "check"
+    answer = plugin.run(task_vars=site)
+    program.write_text(working)
+    stored = {"escrowed": True, "changed": True} if situation == "usual" else {}
+    assert answer == {"module_stdout": "(an unlock key)", **stored}
+    assert (NEW[0] in held(site)) == bool(stored)
 
 
 def test_a_key_that_is_used_again_is_no_longer_retired(site: dict[str, Any]) -> None:

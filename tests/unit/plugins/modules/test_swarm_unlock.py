@@ -51,7 +51,7 @@ def test_unlock_and_unlock_again(host: FakeHost, run_module: RunModule) -> None:
     result = run_module(module.main, unlock_keys=[OTHER_UNLOCK_KEY, UNLOCK_KEY])
     assert (result["changed"], result["outcome"], result["state"]) == (True, "unlocked", "manager")
     documented = yaml.safe_load(module.RETURN)
-    on_success = {name for name, value in documented.items() if value["returned"] != "failure"}
+    on_success = {name for name, value in documented.items() if value["returned"] != "failure"} - {"escrowed"}
     assert set(result) - {"invocation", "changed"} == on_success
     again = run_module(module.main, unlock_keys=[OTHER_UNLOCK_KEY, UNLOCK_KEY])
     assert (again["changed"], again["outcome"], again["state"]) == (False, "already_unlocked", "manager")
@@ -65,6 +65,15 @@ def test_a_key_that_got_lost_in_a_rotation_is_found(
     result = run_module(module.main, unlock_keys=[OTHER_UNLOCK_KEY])
     assert (result["outcome"], result["recovered"]) == ("unlocked", True)
     assert result["unlock_key_fingerprint"] == node_keys.fingerprint(KEY)
+    assert "SWMKEY" not in json.dumps(result)
+
+
+def test_a_recovered_key_reaches_the_action_plugin_even_after_a_failure(host, run_module, monkeypatch):
+    monkeypatch.setattr(kept_key, "lost_key", lambda directory, keys: KEY)
+    host.api.answers["POST /swarm/unlock"] = [500, {"message": f"something about {UNLOCK_KEY}"}]
+    result = run_module(module.main, unlock_keys=[OTHER_UNLOCK_KEY], escrow_cluster_id="blue")
+    assert kept_key.from_result(result.pop("recovered_key")) == KEY
+    assert result["failed"]
     assert "SWMKEY" not in json.dumps(result)
 
 

@@ -59,6 +59,7 @@ def test_the_new_key_is_found(state: Path, monkeypatch: pytest.MonkeyPatch, comm
     assert copy.read_bytes() == (state / NODE_KEY).read_bytes()
     rotate(state, monkeypatch, committed=committed)
     assert kept_key.lost_key(state, [bytes(31) + b"x", KEY]) == NEW
+    assert kept_key.lost_key(state, [KEY, NEW]) is None, "it is not lost"
     assert kept_key.discard(state)
     assert not kept_key.discard(state)
     assert kept_key.lost_key(state, [KEY]) is None

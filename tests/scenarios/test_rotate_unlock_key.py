@@ -31,6 +31,7 @@ from helpers.backup import (
 from helpers.escrow import Escrow
 from helpers.interruption import halted_before, interruption
 from helpers.power import cut_power, prepared, state
+from helpers.restore import knows_of_loss
 from helpers.runner import AnsibleRun, RunPlaybook
 
 from quorate_lab import Host, Lab
@@ -145,8 +146,8 @@ def rotate_with_a_manager_down(lab: Lab, playbook: RunPlaybook, escrow: Escrow) 
     assert f"host m3: unlocked with key {old}" in " ".join(run.stdout.split())
     wait_until(lambda: escrow.opened_by(lab.hosts["m3"]) == [new], timeout=60, what="the new key on m3")
     wait_until_healthy(lab.hosts["m1"])
-    run = rotate(lab, playbook, escrow)
-    assert f"the key is {new}, of a rotation that was interrupted before" in told(run)
+    run = rotate(lab, playbook, escrow, policy="never")
+    assert f"the key is {new}, as before" in told(run)
     assert keys(escrow)[0] == [new]
     assert old in keys(escrow)[1]
     only_the_newest_opens(lab, escrow)
@@ -167,6 +168,7 @@ def test_rotation(lab: Lab, playbook: RunPlaybook, escrow: Escrow) -> None:
     run = rotate(lab, playbook, escrow, policy="older_than")
     assert f"the key is {keys(escrow)[0][0]}, as before" in told(run)
     assert escrow.path.read_bytes() == before
+    assert not run.has_changed
     run = rotate(lab, playbook, escrow, policy="older_than", older_than=0)
     assert re.match(f"the key was rotated from {FINGERPRINT} to {FINGERPRINT}; ", told(run))
     only_the_newest_opens(lab, escrow)
@@ -236,8 +238,8 @@ def test_a_manager_that_is_cut_off_meanwhile(lab: Lab, playbook: RunPlaybook, es
     lab.heal()
     wait_until(lambda: escrow.opened_by(lab.hosts[name]) == [new], timeout=90, what=f"the new key on {name}")
     wait_until_healthy(lab.hosts["m1"])
-    run = rotate(lab, playbook, escrow)
-    assert f"the key is {new}, of a rotation that was interrupted before" in told(run)
+    run = rotate(lab, playbook, escrow, policy="never")
+    assert f"the key is {new}, as before" in told(run)
     assert keys(escrow) == ([new], [old])
     only_the_newest_opens(lab, escrow)
 
@@ -248,16 +250,17 @@ def test_a_controller_that_dies_between_any_two_steps(lab: Lab, playbook: RunPla
     before = current_key(lab)
     known = keys(escrow)
 
-    def kill_before(step: str) -> None:
+    def kill_before(step: str, policy: str = "always") -> None:
         env = interruption("kill_before", QUORATE_KILL_BEFORE=step)
-        run = rotate(lab, playbook, escrow, check_rc=False, env=env)
+        run = rotate(lab, playbook, escrow, check_rc=False, env=env, policy=policy)
         assert run.rc == -signal.SIGKILL, run.readable()[-4000:]
 
     def some_key_opens_every_manager() -> None:
         assert all(escrow.opened_by(host) for host in lab.hosts.values())
 
     for step in (
-        "Check the current key on every manager, and put it into the escrow",
+        "Put the current key into the escrow",
+        "Check and copy the key file of the other managers",
         "Change the key, and put the new one into the escrow",
     ):
         kill_before(step)
@@ -276,23 +279,22 @@ def test_a_controller_that_dies_between_any_two_steps(lab: Lab, playbook: RunPla
     # the worst moment for a power cut: every manager finds the new key on its own disk, with the old one
     cut_power(lab, *MANAGERS)
     run = unlock(lab, playbook, escrow)
-    assert " ".join(run.stdout.split()).count("which is not stored anywhere because a rotation was interrupted") >= len(
-        MANAGERS
-    )
+    assert "recovered after an interrupted rotation and is now in the escrow" in " ".join(run.stdout.split())
+    assert [entry["key"] for entry in escrow.entries()] == [new, before]
     wait_until_healthy(lab.hosts["m1"])
     assert current_key(lab) == new
 
-    kill_before("Verify the new key on every manager")
+    kill_before("Verify the new key on every manager", "never")
     (fresh, *others), dummy = keys(escrow)
     assert others == known[0]
     assert [entry["key"] for entry in escrow.entries()[:2]] == [new, before]
     some_key_opens_every_manager()
 
-    kill_before("Mark the old keys as retired")
+    kill_before("Mark the old keys as retired", "never")
     assert keys(escrow)[0] == [fresh, *known[0]]
     some_key_opens_every_manager()
 
-    kill_before("Report the result of the rotation")
+    kill_before("Report the result of the rotation", "never")
     assert keys(escrow) == ([fresh], [*known[0], *known[1]])
     assert current_key(lab) == new, "it was rotated once"
     only_the_newest_opens(lab, escrow)
@@ -325,13 +327,12 @@ def test_the_new_key_survives_a_kill_of_controller_and_module(lab: Lab, playbook
     assert [entry["key"] for entry in escrow.entries()] == [before]
     cut_power(lab, *MANAGERS)
     run = unlock(lab, playbook, escrow)
-    assert " ".join(run.stdout.split()).count("which is not stored anywhere because a rotation was interrupted") >= len(
-        MANAGERS
-    )
+    assert "recovered after an interrupted rotation and is now in the escrow" in " ".join(run.stdout.split())
+    assert [entry["key"] for entry in escrow.entries()] == [new, before]
     wait_until_healthy(lab.hosts["m1"])
     run = rotate(lab, playbook, escrow)
-    assert re.match(f"the key is {FINGERPRINT}, of a rotation that was interrupted before", told(run))
-    assert [entry["key"] for entry in escrow.entries()] == [new, before]
+    assert told(run).startswith("the key was rotated from ")
+    assert [entry["key"] for entry in escrow.entries()] == [current_key(lab), new, before]
     only_the_newest_opens(lab, escrow)
 
 
@@ -349,8 +350,8 @@ def test_a_controller_that_dies_while_it_writes_the_escrow(lab: Lab, playbook: R
         assert [entry["key"] for entry in entries[: -len(known)]] == ([new] if moment == "placed" else [])
         assert escrow.leaks(escrow.directory) == []
 
-        run = rotate(lab, playbook, escrow)
-        assert re.match(f"the key is {FINGERPRINT}, of a rotation that was interrupted before", told(run))
+        run = rotate(lab, playbook, escrow, policy="never")
+        assert re.match(f"the key is {FINGERPRINT}, as before", told(run))
         assert current_key(lab) == new
         only_the_newest_opens(lab, escrow)
     assert {path.name for path in escrow.directory.iterdir()} == {
@@ -410,6 +411,36 @@ def test_autolock_is_switched_off_while_a_manager_is_down_and_on_again(
     assert f"autolock was switched on, with the key {new}" in told(run)
     assert last in retired
     only_the_newest_opens(lab, escrow)
+
+
+@pytest.mark.parametrize("operation", ["recover_quorum", "repair"])
+def test_the_key_of_an_interrupted_rotation_is_recovered_without_a_quorum(
+    lab_factory: LabFactory, playbook: RunPlaybook, escrow: Escrow, operation: str
+) -> None:
+    with lab_factory(managers=1 if operation == "repair" else 2, workers=0, autolock=True) as own:
+        survivor = prepared(own).hosts["m1"]
+        hold_the_current_key(own, playbook, escrow)
+        old = current_key(own)
+        rotate(own, playbook, escrow, check_rc=False, env=interruption("kill_writing", QUORATE_KILL_WRITING="half"))
+        new = current_key(own)
+        assert escrow.opened_by(survivor) == []
+        variables: dict[str, Any] = {**escrow.configuration, f"{operation}_confirmed": True}
+        if operation == "repair":
+            survivor.run("systemctl stop docker.socket docker.service")
+            (log,) = survivor.docker_directory.glob("swarm/raft/wal-v3-encrypted/*.wal")
+            log.write_bytes(log.read_bytes().rstrip(b"\0") + b"\xff" * 512)
+            survivor.run("systemctl start docker.service", check=False)
+        else:
+            own.hosts["m2"].kill()
+            wait_until(lambda: knows_of_loss(survivor), timeout=90, what="the loss of the quorum")
+            variables["recover_quorum_lost_managers"] = ["m2"]
+            history = {"quorate.swarm.swarm_history": {"escrow_cluster_id": "any"}}
+            run = playbook(own, [{"hosts": "m1", "gather_facts": False, "tasks": [history]}], variables, escrow.args)
+            assert "but is not stored" in " ".join(run.stderr.split())
+        run = playbook(own, operation, variables, escrow.args)
+        assert not re.search("SWMKEY-1-[0-9a-f]{64}", run.stdout + run.stderr)
+        assert current_key(own) == new
+        assert [entry["key"] for entry in escrow.entries()] == [new, old]
 
 
 @pytest.mark.matrix

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -42,11 +41,10 @@ def _by_host(answers: _Registered) -> _Registered:
 
 
 _PHASES = rotate_unlock_key.PLANNER.phases
-# After a restore, the escrow has unretired keys of the lost swarm. They do not indicate an interrupted rotation.
-_CHANGE = dataclasses.replace(_PHASES["change"], decide=functools.partial(rotate_unlock_key.change, resume=False))
 
 PLANNER = Planner()
 PLANNER.add("delegated_plan", _delegated(_PHASES["plan"]))
-PLANNER.add("delegated_change", _delegated(_CHANGE))
+PLANNER.add("delegated_change", _delegated(_PHASES["change"]))
+PLANNER.add("delegated_ready", _delegated(_PHASES["ready"]))
 PLANNER.add("delegated_retire", _delegated(_PHASES["retire"]))
 PLANNER.add("delegated_report", _delegated(_PHASES["report"]))

@@ -28,16 +28,12 @@ class Rotation:
     problem: str = ""  #: why the rotation cannot continue
     hosts: list[str] = dataclasses.field(default_factory=list)  #: the managers that take part
     missing: list[str] = dataclasses.field(default_factory=list)  #: names of the unavailable managers
-    change: str | None = None  #: none, enable, disable or rotate; None if no change was reported
+    change: str | None = None  #: none, enable, disable or rotate; None if no change was seen
     previous: str | None = None  #: the key before this run; None if autolock was off
     current: str | None = None  #: None if autolock is off
     older: list[str] = dataclasses.field(default_factory=list)  #: the other keys that are not retired
     created: str | None = None  #: when the key before this run was created; None if it was not in the escrow
-
-    @property
-    def interrupted(self) -> bool:
-        """Whether older keys are not retired, and either the escrow lacks the current key or no manager is missing."""
-        return bool(self.older) and self.current is not None and (self.created is None or not self.missing)
+    change_error: str = ""  #: why the task that changed the key failed nevertheless
 
     def record_escrow(self, entries: t.Iterable[EscrowEntry]) -> None:
         """Note the age of the current key, and which other keys are not retired."""
@@ -46,6 +42,12 @@ class Rotation:
                 self.created = entry.created
             elif not entry.retired and entry.fingerprint not in self.older:
                 self.older.append(entry.fingerprint)
+
+    def record_change(self, change: str, current: str | None) -> None:
+        self.change = change
+        self.current = current
+        if self.previous and change in ("disable", "rotate"):
+            self.older.append(self.previous)
 
     def describe_change(self, *, check: bool = False) -> str:
         verb = "would be" if check else "was"
@@ -57,8 +59,6 @@ class Rotation:
             return f"autolock {verb} switched off; the last key was {self.previous}"
         if self.current is None:
             return "autolock is off, and stays off"
-        if self.interrupted:
-            return f"the key is {self.current}, of a rotation that was interrupted before"
         return f"the key is {self.current}, as before"
 
     def describe_verification(self, *, check: bool) -> str:
@@ -148,7 +148,8 @@ def _record_initial_key(rotation: Rotation, play: Play) -> str:
     rotation.previous = rotation.current = facts.unlock_key_fingerprint if facts else None
     if outcome.value is None:
         return f"nothing was changed: {host}: {outcome.cause}"
-    failures = verification_failures(outcomes, rotation.hosts, rotation.current)
+    checked = {**outcomes, **play.outcomes("copied", UnlockKeyResult)}
+    failures = verification_failures(checked, [name for name in rotation.hosts if name in checked], rotation.current)
     if failures:
         return f"nothing was changed: {'; '.join(failures)}"
     if outcome.value.escrow is None:
@@ -163,19 +164,46 @@ def _record_change(rotation: Rotation, play: Play) -> str:
         return ""
     result = if_returned(outcome, UnlockKeyResult)  # also complete if only the write to the escrow failed
     if result and result.change:
-        rotation.change = result.change
-        rotation.current = result.unlock_key_fingerprint
-    elif facts := if_returned(outcome, UnlockKeyFacts):
-        rotation.current = facts.unlock_key_fingerprint or rotation.previous
-    if rotation.previous and rotation.change in ("disable", "rotate"):
-        rotation.older.append(rotation.previous)
-    if outcome.cause and rotation.change is None and outcome.error != "refused" and not play.check:
+        rotation.record_change(result.change, result.unlock_key_fingerprint)
+    elif (current := _last_seen_key(rotation, play)) != rotation.previous:
         # The engine completes a request even if the module or its connection ends.
-        return (
-            "the key may have changed. Run this again before a manager restarts, so that the escrow has the current "
-            f"key. Cause: {outcome.cause}"
-        )
-    return f"{rotation.describe_change()}: {outcome.cause}" if outcome.cause else ""
+        rotation.record_change(_change_between(rotation.previous, current), current)
+    if not outcome.cause:
+        return ""
+    disables = play.options_for(RotateUnlockKeyOptions).autolock == "disabled"
+    if rotation.change and (rotation.change == "disable") == disables and not play.check:
+        rotation.change_error = outcome.cause  # the verification stores the key, and decides
+        return ""
+    if rotation.change or outcome.error == "refused" or play.check:
+        return f"{rotation.describe_change()}: {outcome.cause}"
+    state = "the key may have changed"
+    if _keys_seen(rotation, play, "proof"):
+        state = "the key has not changed, but the request may still take effect"
+    return f"{state}. Run this again before a manager restarts, so that the escrow has the current key. Cause: {outcome.cause}"
+
+
+def _change_between(previous: str | None, current: str | None) -> str:
+    if current is None:
+        return "disable"
+    return "rotate" if previous else "enable"
+
+
+def _keys_seen(rotation: Rotation, play: Play, task: str) -> list[str | None]:
+    """Return the keys that the managers' engines reported in a task; None stands for autolock off."""
+    outcomes = play.outcomes(task, UnlockKeyResult) if play.has_result(task) else {}
+    seen = []
+    for host in rotation.hosts:
+        outcome = outcomes.get(host, _NO_RESULT)
+        facts = if_returned(outcome, UnlockKeyFacts)
+        if facts and (outcome.succeeded or facts.unlock_key_fingerprint):
+            seen.append(facts.unlock_key_fingerprint)
+    return seen
+
+
+def _last_seen_key(rotation: Rotation, play: Play) -> str | None:
+    """Return the newest key that a manager reported. They answer at different moments, and a key never comes back."""
+    seen = [*_keys_seen(rotation, play, "proof"), *_keys_seen(rotation, play, "made")]
+    return next((key for key in seen if key not in (rotation.previous, rotation.current)), rotation.current)
 
 
 def _check_escrow_writes(rotation: Rotation, play: Play) -> str:
@@ -195,4 +223,8 @@ def _check_verification(rotation: Rotation, play: Play) -> str:
     failures = verification_failures(play.outcomes("proof", UnlockKeyResult), rotation.hosts, rotation.current)
     if not failures:
         return ""
-    return f"{rotation.describe_change()}, but not verified: {'; '.join(failures)}; fix this, then run again"
+    if rotation.change_error:
+        failures.insert(0, rotation.change_error)
+    problem = f"{rotation.describe_change()}, but not verified: {'; '.join(failures)}; fix this, then run again"
+    rotation.current = _last_seen_key(rotation, play)
+    return f"{problem} before a manager restarts" if rotation.change_error else problem

@@ -4,7 +4,9 @@
 """Rotate the unlock key of every swarm, or switch autolock, without losing a key.
 
 The current key is stored in the escrow before the change, and the new key right after it. The old key is retired once
-every manager's key file is verified. The escrow therefore shows the next run how far an interrupted run got.
+every manager's key file is verified.
+
+A run that is asked to rotate does so also after an interrupted run: nothing proves who made or saw the key that it finds.
 """
 
 from __future__ import annotations
@@ -31,7 +33,7 @@ WAIT = 60
 
 @dataclasses.dataclass(kw_only=True)
 class RotationPlan(Plan):
-    #: For each manager that takes part, its cluster ID if it stores the current key in the escrow, or an empty string.
+    #: The cluster ID of each manager that stores the current key in the escrow.
     steps: dict[str, str] = dataclasses.field(default_factory=dict)
     timeout: int  #: seconds
 
@@ -49,7 +51,13 @@ class KeyChange:
 @dataclasses.dataclass(kw_only=True)
 class ChangePlan(Plan):
     steps: dict[str, KeyChange] = dataclasses.field(default_factory=dict)
+    copies: list[str]  #: the other managers, which check and copy their key file first
     proofs: dict[str, str]  #: the cluster ID of each manager that verifies its key file afterwards
+
+
+@dataclasses.dataclass(kw_only=True)
+class ReadyPlan(Plan):
+    ready: list[str]  #: the managers that may make their planned change
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,34 +108,51 @@ def plan(play: Play) -> RotationPlan:
     for rotation in rotations_of(play):
         swarm = rotation.swarm
         if not rotation.problem:
-            result.steps.update({host: swarm.cluster_id if host == swarm.host else "" for host in rotation.hosts})
+            result.steps[str(swarm.host)] = swarm.cluster_id
             result.lines.append(f"swarm {swarm.cluster_id}: will check the key on {', '.join(rotation.hosts)}")
     return result
 
 
 @PLANNER.phase(
     required=["__rotate_unlock_key_info", "__rotate_unlock_key_before"],
-    ignored=["__rotate_unlock_key_made", "__rotate_unlock_key_retired", "__unlock_key_escrow_saved"],
+    ignored=[
+        "__rotate_unlock_key_copied",
+        "__rotate_unlock_key_made",
+        "__rotate_unlock_key_retired",
+        "__unlock_key_escrow_saved",
+    ],
 )
-def change(play: Play, *, resume: bool = True) -> ChangePlan:
-    """Decide whether to change each key. With `resume`, an interrupted rotation is completed instead."""
-    result = ChangePlan(proofs={})
+def change(play: Play) -> ChangePlan:
+    """Decide whether to change each key."""
+    result = ChangePlan(copies=[], proofs={})
     for rotation in rotations_of(play):
         if rotation.problem:
             continue
-        step, description = _choose_change(play.options_for(RotateUnlockKeyOptions), play.now, rotation, resume=resume)
+        step, description = _choose_change(play.options_for(RotateUnlockKeyOptions), play.now, rotation)
         result.lines.append(f"swarm {rotation.swarm.cluster_id}: {description}")
         if step:
             result.steps[str(rotation.swarm.host)] = step
+        if step or play.check:
+            result.copies += [host for host in rotation.hosts if host != rotation.swarm.host]
         if not play.check:
             result.proofs.update(dict.fromkeys(rotation.hosts, rotation.swarm.cluster_id))
     return result
 
 
 @PLANNER.phase(
+    required=["__rotate_unlock_key_info", "__rotate_unlock_key_before", "__rotate_unlock_key_copied"],
+    ignored=["__rotate_unlock_key_made", "__rotate_unlock_key_retired", "__unlock_key_escrow_saved"],
+)
+def ready(play: Play) -> ReadyPlan:
+    """Allow the change in each swarm whose managers all have the current key, and a copy of their key file."""
+    return ReadyPlan(ready=[str(rotation.swarm.host) for rotation in rotations_of(play) if not rotation.problem])
+
+
+@PLANNER.phase(
     required=[
         "__rotate_unlock_key_info",
         "__rotate_unlock_key_before",
+        "__rotate_unlock_key_copied",
         "__rotate_unlock_key_made",
         "__rotate_unlock_key_proof",
     ],
@@ -148,6 +173,7 @@ def retire(play: Play) -> RetirementPlan:
     required=[
         "__rotate_unlock_key_info",
         "__rotate_unlock_key_before",
+        "__rotate_unlock_key_copied",
         "__rotate_unlock_key_made",
         "__rotate_unlock_key_proof",
         "__rotate_unlock_key_retired",
@@ -161,7 +187,10 @@ def report(play: Play) -> RotationReport:
 
     def describe(stats: SwarmRotationStats) -> str:
         rotation = rotations[stats.cluster_id]
-        return f"{rotation.describe_change(check=play.check)}; {rotation.describe_verification(check=play.check)}"
+        parts = [rotation.describe_change(check=play.check), rotation.describe_verification(check=play.check)]
+        if rotation.change_error:
+            parts.append(f"WARNING: the change took effect although its task failed: {rotation.change_error}")
+        return "; ".join(parts)
 
     swarm_stats = [_stats_of(rotation) for rotation in rotations.values()]
     swarms = [dataclasses.replace(rotation.swarm, problem=rotation.problem) for rotation in rotations.values()]
@@ -175,9 +204,7 @@ def report(play: Play) -> RotationReport:
     )
 
 
-def _choose_change(
-    options: RotateUnlockKeyOptions, now: float, rotation: Rotation, *, resume: bool
-) -> tuple[KeyChange | None, str]:
+def _choose_change(options: RotateUnlockKeyOptions, now: float, rotation: Rotation) -> tuple[KeyChange | None, str]:
     """Return the change to a swarm's key, if any, and its description."""
     current = rotation.current
     has_autolock = current is not None
@@ -187,8 +214,11 @@ def _choose_change(
         return step, f"will switch autolock {'on' if wants_autolock else 'off'}"
     if not has_autolock:
         return None, "autolock will stay off"
-    if resume and rotation.interrupted and not options.only:
-        return None, f"will finish the interrupted rotation to the key {current}"
+    if options.policy == "auto" and options.autolock == "enabled" and not options.only:
+        return (
+            None,
+            f"autolock is already on; will keep the key {current}. To rotate it, set rotate_unlock_key_policy=always",
+        )
     if not _is_due(rotation, options, now):
         return None, f"will keep the key {current}"
     return dataclasses.replace(step, rotate=True), f"will rotate the key {current}"
@@ -198,9 +228,9 @@ def _is_due(rotation: Rotation, options: RotateUnlockKeyOptions, now: float) -> 
     if options.only:
         exposed = options.only[rotation.swarm.cluster_id]
         return rotation.current in exposed if isinstance(exposed, list) else exposed in ("", rotation.current)
-    if options.autolock != "unchanged" or options.policy == "never":
+    if options.policy == "never":
         return False
-    if options.policy == "always" or not rotation.created:  # a key of unknown age counts as old
+    if options.policy != "older_than" or not rotation.created:  # a key of unknown age counts as old
         return True
     return (now - moment(rotation.created)) / 86400 >= options.older_than
 

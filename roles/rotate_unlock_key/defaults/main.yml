@@ -1,5 +1,5 @@
 --- # written from meta/argument_specs.yml by make generate
-rotate_unlock_key_policy: always
+rotate_unlock_key_policy: auto
 rotate_unlock_key_older_than: 90
 rotate_unlock_key_only: {}
 rotate_unlock_key_autolock: unchanged

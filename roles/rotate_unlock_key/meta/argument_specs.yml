@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Stores each swarm's current key in the escrow, rotates it with M(quorate.swarm.swarm_unlock_key) and stores the
         new key. Retires the old key after verifying that only the new key opens every manager's key file.
-      - The next run completes an interrupted rotation.
+      - After an interruption, the next run stores the key that it finds, and then applies its policy.
       - Can also switch autolock on or off, with the same safeguards.
       - Run it on all managers of all swarms in one play without C(serial). It needs an escrow, see
         P(quorate.swarm.swarm#role).
@@ -22,9 +22,10 @@ argument_specs:
         description:
           - When to rotate the key. V(always) rotates it in every run. V(older_than) rotates it after
             O(rotate_unlock_key_older_than) days in the escrow. V(never) only stores and verifies the current key.
+          - V(auto) means V(never) with O(rotate_unlock_key_autolock=enabled), and V(always) otherwise.
         type: str
-        choices: [always, older_than, never]
-        default: always
+        choices: [auto, always, older_than, never]
+        default: auto
       rotate_unlock_key_older_than: &older_than
         description: Days after which a key is rotated with O(rotate_unlock_key_policy=older_than).
         type: int
@@ -38,7 +39,7 @@ argument_specs:
         default: {}
       rotate_unlock_key_autolock: &autolock
         description:
-          - Switch autolock on or off. Neither V(enabled) nor V(disabled) rotates the key.
+          - Switch autolock on or off. If it is already on, V(enabled) leaves the rotation to O(rotate_unlock_key_policy).
           - The last key stays in the escrow, because old archives and managers that were down need it.
         type: str
         choices: [unchanged, enabled, disabled]

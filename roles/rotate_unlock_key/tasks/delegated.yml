@@ -27,9 +27,8 @@
 - name: Load the keys of an escrow task file
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
-- name: Check the current key on every manager, and put it into the escrow
+- name: Put the current key into the escrow
   quorate.swarm.swarm_unlock_key:
-    keep_key_file: true
     escrow_cluster_id: "{{ __rotate_unlock_key_plan.steps[__rotate_unlock_key_host] }}"
     settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
     wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
@@ -52,8 +51,28 @@
     phase: delegated_change
   register: __rotate_unlock_key_change
 
+- name: Check and copy the key file of the other managers
+  quorate.swarm.swarm_unlock_key:
+    keep_key_file: true
+    escrow_cluster_id: ""
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+  register: __rotate_unlock_key_copied
+  loop: "{{ __rotate_unlock_key_change.copies }}"
+  loop_control: *each_host
+  delegate_to: "{{ __rotate_unlock_key_host }}"
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- judged by the next task
+
+- name: Check that every manager is ready for the change
+  quorate.swarm.swarm_plan:
+    operation: rotate_unlock_key
+    phase: delegated_ready
+  register: __rotate_unlock_key_ready
+
 - name: Change the key, and put the new one into the escrow
   quorate.swarm.swarm_unlock_key:
+    keep_key_file: true
     escrow_cluster_id: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].cluster_id }}"
     autolock: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].autolock }}"
     rotate: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].rotate }}"
@@ -61,7 +80,7 @@
     settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
     wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
   register: __rotate_unlock_key_made
-  loop: "{{ __rotate_unlock_key_change.steps | list }}"
+  loop: "{{ __rotate_unlock_key_change.steps | select('in', __rotate_unlock_key_ready.ready) | list }}"
   loop_control: *each_host
   delegate_to: "{{ __rotate_unlock_key_host }}"
   ignore_unreachable: true

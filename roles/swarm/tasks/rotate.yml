@@ -16,9 +16,8 @@
 - name: Load the keys of an escrow task file
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
-- name: Check the current key on every manager, and put it into the escrow
+- name: Put the current key into the escrow
   quorate.swarm.swarm_unlock_key:
-    keep_key_file: true
     escrow_cluster_id: "{{ __rotate_unlock_key_plan.steps[inventory_hostname] }}"
     settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
     wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
@@ -40,8 +39,27 @@
   register: __rotate_unlock_key_change
   run_once: true
 
+- name: Check and copy the key file of the other managers
+  quorate.swarm.swarm_unlock_key:
+    keep_key_file: true
+    escrow_cluster_id: ""
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+  register: __rotate_unlock_key_copied
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- judged by the next task
+  when: inventory_hostname in __rotate_unlock_key_change.copies
+
+- name: Check that every manager is ready for the change
+  quorate.swarm.swarm_plan:
+    operation: rotate_unlock_key
+    phase: ready
+  register: __rotate_unlock_key_ready
+  run_once: true
+
 - name: Change the key, and put the new one into the escrow
   quorate.swarm.swarm_unlock_key:
+    keep_key_file: true
     escrow_cluster_id: "{{ __rotate_unlock_key_step.cluster_id }}"
     autolock: "{{ __rotate_unlock_key_step.autolock }}"
     rotate: "{{ __rotate_unlock_key_step.rotate }}"
@@ -51,7 +69,7 @@
   register: __rotate_unlock_key_made
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
-  when: inventory_hostname in __rotate_unlock_key_change.steps
+  when: inventory_hostname in __rotate_unlock_key_change.steps and inventory_hostname in __rotate_unlock_key_ready.ready
   vars:
     __rotate_unlock_key_step: "{{ __rotate_unlock_key_change.steps[inventory_hostname] }}"
 

@@ -66,7 +66,8 @@ def rotation_step(
     """The options for swarm_unlock_key, given the entries of the escrow."""
     rotation = Rotation(_NO_SWARM, missing=list(missing), current=current)
     rotation.record_escrow(decode_partial(EscrowEntry, entry) for entry in entries)
-    interrupted = rotation.interrupted and not anew and autolock == "unchanged"
+    is_unfinished = bool(rotation.older) and current is not None and (rotation.created is None or not missing)
+    interrupted = is_unfinished and not anew and autolock == "unchanged"
     return {
         "rotate": "never" if interrupted or autolock != "unchanged" else policy,
         "autolock": {"enabled": True, "disabled": False}.get(autolock),
@@ -132,8 +133,9 @@ def _problem(swarm: t.Mapping[str, t.Any], outcome: t.Mapping[str, t.Any]) -> st
 
 def _described(swarm: t.Mapping[str, t.Any], outcome: t.Mapping[str, t.Any]) -> tuple[str, str]:
     check, keys = bool(outcome.get("check")), _key_fields(outcome)
-    # A rotation counts as interrupted when it has an older key.
-    changed = Rotation(_NO_SWARM, older=[""] if outcome.get("interrupted") else [], **keys)
+    change = Rotation(_NO_SWARM, **keys).describe_change(check=check)
+    if outcome.get("interrupted"):
+        change = change.replace("as before", "of a rotation that was interrupted before")
     verified = Rotation(
         _NO_SWARM,
         hosts=outcome.get("proven") or [],
@@ -141,7 +143,7 @@ def _described(swarm: t.Mapping[str, t.Any], outcome: t.Mapping[str, t.Any]) -> 
         older=outcome.get("needed" if swarm["missing"] else "retired") or [],
         current=keys["current"],
     )
-    return changed.describe_change(check=check), verified.describe_verification(check=check)
+    return change, verified.describe_verification(check=check)
 
 
 def _key_fields(outcome: t.Mapping[str, t.Any]) -> Json:

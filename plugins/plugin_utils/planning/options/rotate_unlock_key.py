@@ -11,7 +11,7 @@ import typing as t
 
 @dataclasses.dataclass(frozen=True)
 class RotateUnlockKeyOptions:
-    policy: t.Literal["always", "older_than", "never"] = "always"
+    policy: t.Literal["auto", "always", "older_than", "never"] = "auto"
     older_than: int = 90
     only: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     autolock: t.Literal["unchanged", "enabled", "disabled"] = "unchanged"

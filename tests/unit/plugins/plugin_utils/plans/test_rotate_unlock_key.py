@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which managers take part in a rotation, when an earlier one is finished instead, and when an old key is retired."""
+"""Which managers take part in a rotation, when it is due, and when an old key is retired."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ OLDER, OLD, NEW = "uk1:older", "uk1:old", "uk1:new"
 MANAGERS = ["m1", "m2", "m3"]
 WITHOUT_M3 = [node("m1"), node("m2"), node("m3", manager=LOST)]
 OPTIONS: dict[str, Any] = {
-    "policy": "always",
+    "policy": "auto",
     "older_than": 90,
     "only": {},
     "autolock": "unchanged",
@@ -63,9 +63,9 @@ def rotated(task_results: dict[str, Any] | None = None, **options: Any) -> Play:
     return seen(options.pop("infos", fleet()), task_results={**good, **(task_results or {})}, **options)
 
 
-def test_all_managers_show_their_key_and_the_leader_puts_it_into_the_escrow() -> None:
+def test_the_leader_puts_the_key_into_the_escrow() -> None:
     infos = {**fleet(), "r1": info("r1", of="red", nodes=[node("r1")]), "w1": info("w1", "worker")}
-    assert rotation.plan(seen(infos)).steps == {"m1": "blue", "m2": "", "m3": "", "r1": "red"}
+    assert rotation.plan(seen(infos)).steps == {"m1": "blue", "r1": "red"}
     assert rotation.plan(seen(infos, only={"red": OLD})).steps == {"r1": "red"}
 
 
@@ -93,35 +93,30 @@ def test_a_manager_that_is_away_has_to_be_named(lost: dict[str, Any] | None, rea
     (failure,) = rotation.report(seen(infos)).failures
     assert f"manager m3 (id-m3): {reason}. Bring it back" in failure
     assert "name it in rotate_unlock_key_missing_managers" in failure
-    assert rotation.plan(seen(infos, missing_managers=[name])).steps == {"m1": "blue", "m2": ""}
+    assert rotation.plan(seen(infos, missing_managers=[name])).steps == {"m1": "blue"}
     assert rotation.report(seen(infos, missing_managers=[name])).failures == []
 
 
 @pytest.mark.parametrize(
-    ("escrow", "missing", "interrupted"),
+    "escrow",
     [
-        ([], False, False),
-        ([key(NEW)], False, False),
-        ([key(NEW), key(OLD, retired="then")], False, False),
-        ([key(OLD)], False, True),  # killed between rotation and escrow
-        ([key(OLD)], True, True),
-        ([key(NEW), key(OLD)], False, True),  # killed between escrow and proof
-        ([key(NEW), key(OLD)], True, False),  # the old key waits for m3
-        ([key(OLD, retired="then")], False, False),  # the first run since a rotation by hand
+        [],
+        [key(NEW)],
+        [key(NEW), key(OLD, retired="then")],
+        [key(OLD)],  # rotated by hand, or killed between rotation and escrow
+        [key(NEW), key(OLD)],  # killed between escrow and proof, or the old key waits for m3
+        [key(OLD, retired="then")],
     ],
 )
-@pytest.mark.parametrize("policy", ["always", "older_than", "never"])
-def test_an_interrupted_rotation_is_finished_first(
-    escrow: list[dict[str, Any]], missing: bool, interrupted: bool, policy: str
-) -> None:
+@pytest.mark.parametrize("missing", [False, True])
+@pytest.mark.parametrize("policy", ["auto", "always", "older_than", "never"])
+def test_the_policy_applies_whatever_the_escrow_holds(escrow: list[dict[str, Any]], missing: bool, policy: str) -> None:
     infos = fleet(WITHOUT_M3, m3=UNREACHABLE) if missing else fleet()
     before = {host: shows(NEW, *escrow) for host in MANAGERS if host != "m3" or not missing}
     answer = rotation.change(seen(infos, task_results={"before": before}, policy=policy, missing_managers=["m3"]))
-    assert {host: step.rotate for host, step in answer.steps.items()} == (
-        {} if interrupted or policy == "never" else {"m1": True}
-    )
+    assert {host: step.rotate for host, step in answer.steps.items()} == ({} if policy == "never" else {"m1": True})
     assert answer.proofs == dict.fromkeys(before, "blue")
-    assert ("will finish the interrupted rotation" in answer.lines[0]) is interrupted
+    assert answer.copies == ([] if policy == "never" else list(before)[1:])
 
 
 @pytest.mark.parametrize(("days", "rotates"), [(89, False), (90, True)])
@@ -185,8 +180,9 @@ def test_every_manager_has_to_prove_its_key(answer: dict[str, Any], reason: str)
 
     assert rotation.retire(rotated({"proof": {}})).steps == {}, "nobody has proven anything"
 
-    before = seen(fleet(), task_results={"before": all_say(shows(NEW, key(NEW)), m2=answer)})
-    assert (rotation.change(before).steps, rotation.change(before).proofs) == ({}, {})
+    results = {"before": {"m1": shows(NEW, key(NEW))}, "copied": {"m2": answer, "m3": shows(NEW)}}
+    before = seen(fleet(), task_results=results)
+    assert rotation.ready(before).ready == []
     (failure,) = rotation.report(before).failures
     assert "FAILED: nothing was changed: m2: " in failure
 
@@ -203,15 +199,15 @@ def test_all_older_keys_are_retired_together() -> None:
     assert rotation.retire(begun).steps["m1"].fingerprints == [OLDER, OLD]
     kept = rotated({"before": all_say(shows(NEW, key(NEW), key(OLD))), "made": {}})
     assert rotation.retire(kept).steps["m1"].fingerprints == [OLD]
-    assert f"the key is {NEW}, of a rotation that was interrupted before" in rotation.report(kept).lines[0]
+    assert f"the key is {NEW}, as before" in rotation.report(kept).lines[0]
 
 
 def test_a_new_key_that_is_not_in_the_escrow_is_a_failure() -> None:
     lost = {"change": "rotate", "unlock_key_fingerprint": NEW, "failed": True, "msg": "Could not write the escrow"}
-    begun = rotated({"made": {"m1": lost}})
+    begun = rotated({"made": {"m1": lost}, "proof": all_say(shows(NEW, failed=True, msg=lost["msg"]))})
     assert rotation.retire(begun).steps == {}
     assert (
-        f"FAILED: the key was rotated from {OLD} to {NEW}: Could not write the escrow"
+        f"FAILED: the key was rotated from {OLD} to {NEW}, but not verified: Could not write the escrow"
         in rotation.report(begun).lines[0]
     )
 
@@ -286,13 +282,13 @@ def test_nothing_is_rotated_if_the_manager_has_no_escrow() -> None:
     [
         UNREACHABLE,
         {"failed": True, "msg": "MODULE FAILURE"},
-        {"failed": True, "msg": "Could not read the new unlock key", "unlock_key_fingerprint": OLD},
-        {"failed": True, "msg": "Could not read the key file", "unlock_key_fingerprint": NEW},
+        {"failed": True, "msg": "Could not read the new unlock key"},
     ],
 )
 def test_a_change_without_a_result_may_have_happened(before: dict[str, Any], made: dict[str, Any]) -> None:
     """The engine completes a request even if the module or its connection ends."""
-    begun = rotated({"before": all_say(before), "made": {"m1": made}})
+    made = {**made, "unlock_key_fingerprint": before["unlock_key_fingerprint"]}
+    begun = rotated({"before": all_say(before), "made": {"m1": made}, "proof": all_say(UNREACHABLE)})
     assert rotation.retire(begun).steps == {}
     (failure,) = rotation.report(begun).failures
     assert "FAILED: the key may have changed. Run this again before a manager restarts" in failure
@@ -302,5 +298,26 @@ def test_a_change_without_a_result_may_have_happened(before: dict[str, Any], mad
 @pytest.mark.parametrize(("error", "check"), [("refused", False), ("", True)])
 def test_a_refusal_and_check_mode_leave_the_key_as_before(error: str, check: bool) -> None:
     made = {"failed": True, "error": error, "msg": "Could not rotate"}
-    (failure,) = rotation.report(rotated({"made": {"m1": made}}, check=check)).failures
+    (failure,) = rotation.report(rotated({"made": {"m1": made}, "proof": all_say(shows(OLD))}, check=check)).failures
     assert f"FAILED: the key is {OLD}, as before: Could not rotate" in failure
+
+
+def test_a_new_key_that_only_the_failed_change_reported_is_not_verified() -> None:
+    made = {"failed": True, "msg": "Could not read the key file", "unlock_key_fingerprint": NEW}
+    begun = rotated({"made": {"m1": made}, "proof": all_say(UNREACHABLE)})
+    assert rotation.retire(begun).steps == {}
+    (failure,) = rotation.report(begun).failures
+    assert f"rotated from {OLD} to {NEW}, but not verified: Could not read the key file" in failure
+    assert failure.endswith("run again before a manager restarts")
+
+
+def test_the_statistic_has_a_key_that_somebody_else_made_after_the_change() -> None:
+    (stats,) = encode(rotation.report(rotated({"proof": all_say(shows("uk1:theirs"))})).stats)["swarms"]
+    assert (stats["good"], stats["current"]) == (False, "uk1:theirs")
+
+
+@pytest.mark.parametrize(("autolock", "found"), [("unchanged", None), ("disabled", NEW)])
+def test_another_change_than_the_requested_one_is_a_failure(autolock: str, found: str | None) -> None:
+    begun = rotated({"made": {"m1": UNREACHABLE}, "proof": all_say(shows(found))}, autolock=autolock)
+    (stats,) = encode(rotation.report(begun).stats)["swarms"]
+    assert (stats["good"], stats["current"]) == (False, found)

@@ -121,7 +121,7 @@ class _Attempt:
             self.fault.prepare(scene, hosts)
             if self.case.point.name in ROLLING_BACK:
                 scene.let_start_fail(hosts)
-            struck = self._run_and_strike()
+            struck, run = self._run_and_strike()
             quorate = self._wait(lambda: not busy(scene), operation.patience) and self._wait(
                 lambda: _is_quorate(scene), operation.patience if operation.keeps_quorum else 5
             )
@@ -132,17 +132,20 @@ class _Attempt:
         result.violated += violations(scene, archives_too=False)
         if operation.keeps_quorum and not quorate:
             result.violated.append("the swarm did not come back by itself to a quorum and running engines")
+        if quorate:
+            result.violated += operation.untrue(scene, run)
         if result.before_rerun and not result.violated:
             self._run_again()
         result.violated += violations(scene, archives_too=True)
         result.seconds = None if result.violated else round(time.monotonic() - struck, 1)
         result.outcome = FAILED if result.violated else RERUN if result.before_rerun else ALONE
 
-    def _run_and_strike(self) -> float:
-        """Run the operation to the point, let the fault happen, let the operation end. Returns when it was struck."""
+    def _run_and_strike(self) -> tuple[float, AnsibleRun]:
+        """Run the operation, with the fault at the point. Returns when it was struck, and the ended run."""
         scene, operation, point = self.scene, self.operation, self.case.point
         hosts = operation.hosts(scene)
-        env = scene.arm(point, hosts, self.fault.environment)
+        operation.before_run(scene)
+        env = operation.environment | scene.arm(point, hosts, self.fault.environment)
         variables = operation.variables(scene, wrong_key=self.case.fault == "wrong_key")
         with ThreadPoolExecutor(max_workers=1) as pool:
             run = pool.submit(scene.play, operation.name, variables, operation.args(scene), env)
@@ -158,7 +161,7 @@ class _Attempt:
             raise TooLate  # it had told its result
         if point.kind == "input" and ended.rc == 0:
             self.result.violated.append("it was done in spite of what it was given")
-        return struck
+        return struck, ended
 
     def _strike(self, run: Future[AnsibleRun]) -> float:
         scene, operation = self.scene, self.operation
@@ -187,7 +190,9 @@ class _Attempt:
         if locked and not operation.takes_key:
             scene.play("unlock", {"swarm_unlock_keys": scene.keys()})
             result.help = f"{', '.join(locked)} was locked, as autolock wants it, and unlocked with the playbook unlock"
-        run = scene.play(operation.name, operation.variables(scene), operation.args(scene))
+        operation.before_run(scene)
+        run = scene.play(operation.name, operation.variables(scene), operation.args(scene), operation.environment)
+        result.violated += operation.untrue(scene, run)
         if run.rc != 0:
             result.violated.append(f"the rerun failed: {_why(run)}")
         if not self._wait(lambda: not unfinished(scene, operation), _HEALTHY):

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import time
 from collections.abc import Sequence
 from typing import Any, ClassVar
@@ -17,6 +18,7 @@ from helpers.backup import archives, ask, create_service
 from helpers.escrow import fitting_keys
 from helpers.power import cut_power
 from helpers.restore import knows_of_loss, running_tasks
+from helpers.runner import STATS, AnsibleRun
 from helpers.stack import running
 
 from quorate_lab import Host
@@ -24,6 +26,7 @@ from quorate_lab.process import wait_until
 
 #: Labels of a node that is out of service, and of one that was maintained.
 IN_MAINTENANCE, MAINTAINED = "quorate.swarm.maintenance", "quorate.swarm.maintained"
+KEY_FILE_COPY = "quorate-swarm-node.key"
 WRONG_KEY = "SWMKEY-1-" + base64.b64encode(bytes(32)).decode().rstrip("=")
 
 
@@ -66,6 +69,7 @@ class Operation:
         takes_key: Whether it is given an unlock key.
         worst: The point at which faults strike that need no more than one point.
         short: Whether it consists of many short modules.
+        environment: Environment variables of ansible-playbook.
         patience: Seconds that the hosts get to come back by themselves after the fault.
     """
 
@@ -79,6 +83,7 @@ class Operation:
     takes_key = False
     worst = ""
     short = False
+    environment: ClassVar[dict[str, str]] = {}
     patience = 60
 
     def points(self) -> list[Point]:
@@ -94,6 +99,9 @@ class Operation:
 
     def start(self, scene: Scene) -> None:
         """Bring a healthy lab to where the operation begins."""
+
+    def before_run(self, scene: Scene) -> None:
+        """Note what untrue() compares the next run with."""
 
     def hosts(self, scene: Scene) -> list[Host]:
         """The hosts on which its modules run."""
@@ -114,6 +122,10 @@ class Operation:
     def missing(self, scene: Scene) -> list[str]:
         """What is not as it has to be when the operation is done."""
         raise NotImplementedError
+
+    def untrue(self, scene: Scene, run: AnsibleRun) -> list[str]:
+        """What a run has reported that Docker contradicts."""
+        return []
 
 
 class Backup(Operation):
@@ -254,6 +266,16 @@ class RecoverQuorum(Operation):
         return [*lost_of_nodes(scene), *changed_settings(scene)]
 
 
+def swarm_key(scene: Scene) -> str:
+    return str(ask(scene.manager(), "GET", "/swarm/unlockkey")["UnlockKey"])
+
+
+def fingerprint(key: str) -> str:
+    """As docs/unlock_keys.md defines it."""
+    octets = base64.b64decode(key.removeprefix("SWMKEY-1-") + "=")
+    return "uk1:" + hashlib.sha256(b"quorate.swarm unlock key\0" + octets).hexdigest()[:32]
+
+
 class RotateUnlockKey(Operation):
     name = "rotate_unlock_key"
     modules = ("operations/keys/unlock_key",)
@@ -265,6 +287,17 @@ class RotateUnlockKey(Operation):
     }
     worst = "rotate the unlock key"
     short = True
+    environment = STATS
+
+    def start(self, scene: Scene) -> None:
+        """Leave nothing of the cases before."""
+        scene.first_key = swarm_key(scene)
+        scene.escrow.put(str(ask(scene.manager(), "GET", "/swarm")["ID"]), [scene.first_key])
+        for host in scene.hosts:
+            (host.docker_directory / KEY_FILE_COPY).unlink(missing_ok=True)
+
+    def before_run(self, scene: Scene) -> None:
+        scene.key_before_run = swarm_key(scene)
 
     def args(self, scene: Scene) -> Sequence[str]:
         return scene.escrow.args
@@ -273,16 +306,43 @@ class RotateUnlockKey(Operation):
         return {**scene.escrow.configuration, "swarm_wait_timeout": 45}
 
     def missing(self, scene: Scene) -> list[str]:
-        key = str(ask(scene.manager(), "GET", "/swarm/unlockkey")["UnlockKey"])
+        key = swarm_key(scene)
         entries = scene.escrow.entries()
         found = [] if entries and entries[0]["key"] == key else ["the current key is not the newest of the escrow"]
         if [entry["key"] for entry in entries if not entry["retired"]] != [key]:
             found.append("the escrow does not hold the current key as the only one that is in use")
         if [host.name for host in scene.hosts if fitting_keys(host, [key]) != [key]]:
             found.append("the current key does not open every manager")
-        if not any(entry["key"] != key for entry in entries):
+        if key == scene.first_key:
             found.append("the key was not rotated")
+        if any((host.docker_directory / KEY_FILE_COPY).exists() for host in scene.hosts):
+            found.append("a copy of a key file is left")
         return found
+
+    def untrue(self, scene: Scene, run: AnsibleRun) -> list[str]:
+        if run.rc < 0:
+            return []  # a killed controller reports nothing
+        before = fingerprint(scene.key_before_run)
+        now = fingerprint(swarm_key(scene))
+        is_rotated = now != before
+        (stats,) = run.stats["quorate_rotate_unlock_key"]["swarms"]
+        report = " ".join(run.told("Report the result of the rotation"))
+        if "the key may have changed" in report:
+            keys = [(before, before)]  # no manager has answered since, and the report says so
+        elif "nothing was changed" in report and not is_rotated:
+            keys = [(before, now), (None, None)]  # the key may not have been read
+        else:
+            keys = [(before, now)]
+        is_seen = is_rotated and (before, now) in keys
+        checks = {
+            "the keys of the statistic": (stats["previous"], stats["current"]) in keys,
+            "the change of the statistic": stats["change"] == ("rotate" if is_seen else None),
+            "the report": f"rotated from {before} to {now}" in report if is_seen else "was rotated" not in report,
+            "the verdict": not stats["good"] or (is_rotated and fingerprint(scene.key) == now),
+            "the exit status": run.rc != 0 or stats["good"],
+        }
+        evidence = f"Docker had {before} and has {now}: {report} {stats}"
+        return [f"untrue: {subject}. {evidence}" for subject, is_true in checks.items() if not is_true]
 
 
 class RejoinManager(Operation):

@@ -56,6 +56,8 @@ class Scene:
         archive: A copy of an archive of the swarm on the controller, for operations that begin with a loss.
         writer: The load; knows what has to be there.
         log: Gets what the playbooks of a case print.
+        first_key: The unlock key with which the case began.
+        key_before_run: The unlock key with which the last run began.
         began: When the operation began, in seconds since 1970.
     """
 
@@ -74,6 +76,8 @@ class Scene:
         self.writer = Writer([])
         self.stale = True
         self.log = directory / "log"
+        self.first_key = ""
+        self.key_before_run = ""
         self.began = 0.0
 
     @property

@@ -121,6 +121,7 @@ from ..module_utils.data.lock import hold_data_lock
 from ..module_utils.engine.survey import DECISIVE
 from ..module_utils.host.critical import uninterrupted
 from ..module_utils.module import Host, run
+from ..module_utils.operations.hosts.engine_service import require_engine_service
 from ..module_utils.operations.hosts.restart import heal_down_node, restart_engine
 from ..module_utils.operations.hosts.standalone import recorded_containers, remember_containers, start_containers
 from ..module_utils.operations.hosts.startable import require_harmless_start, require_startable
@@ -138,6 +139,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 def check_before_stop(host: Host) -> None:
+    require_engine_service(host)
     if not host.params["allow_unstartable"] and host.daemon.active_for() > 0:
         require_startable(host)
 

@@ -27,6 +27,8 @@ import typing as t
 from pathlib import Path
 
 from ..errors import DaemonFailed, Refused
+from ..wait import watch
+from .engine_process import EngineProcess, find_engine, foreign_service
 from .file_lock import try_lock, wait_for_lock
 from .journal import logged_failure
 from .runner import Runner
@@ -45,6 +47,9 @@ INIT_SETTINGS = (Path("/etc/conf.d"), Path("/etc/default"), Path("/etc/sysconfig
 SWITCH = "quorate-swarm-dead-man"
 #: Name of the transient timer that starts an engine which a controller has stopped.
 STARTER = "quorate-swarm-start"
+#: Seconds by which the engine may outlive a wrapper. It gives its containers 15 s by default.
+_LINGERS = 30
+_NAME_THE_SERVICE = "Set service_name to the service of the engine"
 
 
 def run_checked(run: Runner, argv: list[str], *, attempted: str, remedy: str = "") -> str:
@@ -91,6 +96,8 @@ class Daemon:
         self._limit = 0
         self._may_start = False
         self._covered: Path | None = None
+        #: The process that the next stop must end.
+        self._engine: EngineProcess | None = None
         #: Shell commands that the dead man's switch and start_later() run once they have started the engine.
         self.after_start: list[str] = []
         self.systemd = has_systemd() if systemd is None else systemd
@@ -184,6 +191,26 @@ class Daemon:
         out = run_checked(self._run, [program, "--version"], attempted=attempted, remedy="Install a Docker Engine")
         return out.partition("version ")[2].partition(",")[0].strip()
 
+    def identify_engine(self, data_root: Path) -> bool:
+        """Find the running engine of a data root, so that stop() can verify its end. Returns whether it was found.
+
+        Raises:
+            Refused: Stopping this service would not stop that engine.
+        """
+        self._engine = find_engine(data_root)
+        owner = foreign_service(self._run, self._engine, self._service) if self._engine and self.systemd else ""
+        if owner:
+            cause = f"the engine runs in {owner}, and would keep running"
+            raise Refused(f"stop the engine with {self._units[1]}", cause, _NAME_THE_SERVICE)
+        return self._engine is not None
+
+    def _await_engine_exit(self) -> None:
+        engine = self._engine
+        self._engine = None  # the stop of a rollback must not fail for the same reason
+        if engine and watch(engine.is_running, lambda runs: not runs, first=True, timeout=_LINGERS):
+            cause = f"dockerd (process {engine.pid}) is still running {_LINGERS} s after the service has stopped"
+            raise DaemonFailed(f"stop the engine with the service {self._service}", cause, _NAME_THE_SERVICE)
+
     def stop(self, *, looked_at_later: bool = False) -> None:
         """Stop the engine and its socket, verify that it is down, and remove its leftover interfaces.
 
@@ -191,7 +218,7 @@ class Daemon:
         systemd.
 
         Raises:
-            DaemonFailed: The service is still active afterwards.
+            DaemonFailed: The service is still active afterwards, or the engine of identify_engine() still runs.
         """
         if self.systemd:
             self._clear_start_limit()
@@ -201,6 +228,7 @@ class Daemon:
             raise DaemonFailed(
                 f"stop {self._service} and its socket", f"{', '.join(still)} still active", self.see_journal
             )
+        self._await_engine_exit()
         for interface in leftover_interfaces():
             if shutil.which("ip"):  # a failure is ignored, because the engine must start anyway
                 self._run(["ip", "link", "delete", interface])

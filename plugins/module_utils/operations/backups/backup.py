@@ -35,6 +35,7 @@ from ...version import COLLECTION_VERSION
 from ...wait import wait_for
 from ...workloads.node_rules import membership
 from ...workloads.other_runs import run_in_progress
+from ..hosts.engine_service import require_engine_service
 from ..hosts.startable import require_startable
 from ..nodes.earlier_stop import wait_for_earlier_stop
 from ..workloads.hold import release_leftovers
@@ -92,6 +93,7 @@ class Backup:
         require_private_directory(self.directory)
         self.state.require_room(archives=self.directory)
         if self.is_cold:
+            require_engine_service(self.host)
             require_startable(self.host, attempted=f"stop the manager {node.name} for a backup")
             self._check_workloads()
             leads_others = membership(nodes, node.id) == "leader" and quorum_health(nodes).managers > 1

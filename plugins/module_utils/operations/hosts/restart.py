@@ -24,6 +24,7 @@ from ...module import Host
 from ...state import node_keys
 from ...state.kept_key import read_key_file
 from ...wait import watch
+from .engine_service import require_engine_service
 from .standalone import remember_containers
 from .startable import require_startable
 
@@ -45,6 +46,7 @@ def restart_engine(
     The caller has checked that the engine can start, and calls start_containers() afterwards.
     """
     host.daemon.claim()
+    require_engine_service(host)
     remember_containers(host)
     with uninterrupted():
         host.daemon.arm(seconds=host.params["dead_man_timeout"])

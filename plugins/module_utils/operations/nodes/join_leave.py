@@ -34,6 +34,7 @@ from ...state.facts import read_state
 from ...state.network_settings import NetworkSettings
 from ...wait import wait_for, watch
 from ...workloads.node_rules import membership
+from ..hosts.engine_service import require_engine_service
 from ..hosts.startable import require_startable
 from ..recovery import fence
 from . import rejoin
@@ -409,6 +410,7 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
                     "Correct docker_host or service_name",
                 )
             host.state.require_renamable()
+            require_engine_service(host)
             daemon.stop()
             aside = host.state.put_aside()
         if not start:

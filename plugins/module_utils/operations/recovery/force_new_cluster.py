@@ -47,6 +47,7 @@ from ...state.node_keys import fingerprint, parse_node_key, parse_unlock_keys, r
 from ...state.relocation import raft_address, relocate
 from ...wait import wait_for
 from ...workloads.archived_servers import archived_servers
+from ..hosts.engine_service import require_engine_service
 from ..hosts.forwarding import own_addresses
 from ..hosts.restart import heal_down_node
 from ..hosts.standalone import remember_containers, start_containers
@@ -181,6 +182,7 @@ class ForceNewCluster:
         return [
             lambda: require_of_engine(self.state.path, self.engine.root_dir()),
             self.state.require_renamable,
+            lambda: require_engine_service(self.host),
             lambda: require_startable(
                 self.host, kinds=[CONFIGURATION], attempted=f"stop the engine for the {self.what}"
             ),

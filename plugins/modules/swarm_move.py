@@ -57,6 +57,11 @@ address: {description: Raft address of this manager afterwards., returned: succe
 moved_from: {description: "Its previous raft address, or null if that stays.", returned: success, type: str}
 listen_address: {description: Its listen address afterwards., returned: success, type: str}
 data_path_address: {description: "Its address for overlay traffic afterwards, or an empty string.", returned: success, type: str}
+left_data:
+  description: A warning for each task that returns to its data, and leaves newer writes on another node.
+  returned: success
+  type: list
+  elements: str
 impact:
   description: What the move does to services and standalone containers, as sentences.
   returned: success

@@ -23,6 +23,7 @@ class MoveResult:
     impact: list[str]
     steps: list[Step]
     quarantine: str | None = None
+    left_data: list[str] = dataclasses.field(default_factory=list)  #: the lines of `impact` that a report repeats
 
 
 @dataclasses.dataclass(frozen=True)

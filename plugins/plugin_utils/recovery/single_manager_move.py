@@ -115,7 +115,7 @@ def report(play: Play) -> Plan:
         result.lines.append(
             f"Its previous state is in {moved.quarantine}. It contains keys: remove it when all is well"
         )
-    result.lines += parking.report_lines(play)
+    result.lines += [*parking.report_lines(play), *moved.left_data]
     if away := [node.name for node in view.nodes if node.role == "worker" and node.state != "ready"]:
         remedy = "Once they run and are in the inventory: ansible-playbook quorate.swarm.bring_nodes_back"
         result.lines.append(f"Workers that are not connected: {', '.join(away)}. {remedy}")

@@ -283,6 +283,7 @@ class ParkingPlan:
                 lines.append(f"Global {effect.where}; its task on {self._here.hostname} will start WITHOUT that data")
         for service, parking in self.parked:
             lines += [self._describe_slot(service, slot) for slot in parking.slots if self._data(service, slot)]
+        lines += self.left_data()
         for service in (*(service for service, dummy in self.parked), *self._exited_global_services):
             if self._exited(service):
                 lines.append(
@@ -290,6 +291,20 @@ class ParkingPlan:
                     f"a server. A job needs the label {JOB}=true"
                 )
         return [*lines, *(self._describe_job(service, slot) for service, slot in self._jobs), *self._job_lines()]
+
+    def left_data(self) -> list[str]:
+        """Warn of each task that returns to its data, and leaves behind what it has written on another node."""
+        lines = []
+        for service, parking in self.parked:
+            for slot in parking.slots:
+                last = self._slot(service, slot.number)
+                if last.node != slot.node:
+                    lines.append(
+                        f"WARNING: {service['Spec']['Name']}.{slot.number} last ran on {last.hostname}. Its newer writes "
+                        f"stay there ({self._data(service, last)}), and are not in its data on {slot.hostname} "
+                        f"({self._data(service, slot)})"
+                    )
+        return lines
 
     def _job_lines(self) -> t.Iterator[str]:
         """Name the jobs that may run again, or will not end their run."""
@@ -488,7 +503,8 @@ class ParkingPlan:
         policy, data = self._workloads.policy, self._data(service, slot)
         subject = f"{slot.hostname}: {service['Spec']['Name']}.{slot.number}"
         if self._is_data_seen(service, slot):
-            return f"{subject} will stay with its data ({data})"
+            verb = "stay with" if self._slot(service, slot.number).node == slot.node else "return to"
+            return f"{subject} will {verb} its data ({data})"
         if policy.allow_empty:
             return f"{subject} will start WITHOUT its data ({data}) unless that node returns with it"
         return (

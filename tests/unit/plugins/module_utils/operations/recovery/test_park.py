@@ -159,7 +159,10 @@ def test_a_stopped_task_that_had_left_its_data_is_parked_for_that_data(store, ru
     container = TaskContainer(store.service_id, 1, "other", "id-w1", moved, running)
     new = dataclasses.replace(DataCopy("volume", "data1", created=moved, filled=moved), **fields)
     here = HostStorage("m1", store.node_id, ["data1"], copies=[DataCopy("volume", "data1", created=1, filled=1)])
-    store.write(store.plan(here, [HostStorage("w1", "id-w1", ["data1"], tasks=[container], copies=[new])]).entries())
+    plan = store.plan(here, [HostStorage("w1", "id-w1", ["data1"], tasks=[container], copies=[new])])
+    for phrase in ("will return to its data", "last ran on w1. Its newer writes stay there (volume data1)"):
+        assert (phrase in " ".join(plan.lines())) is (hostname == "m1")
+    store.write(plan.entries())
     (slot,) = store.parking().slots
     assert slot.hostname == hostname
 

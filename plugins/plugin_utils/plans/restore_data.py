@@ -210,6 +210,7 @@ def plan(play: Play) -> RestoreDataPlan:
     if targets:
         _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), identifier, targets)
     lines = [] if undo else point_lines(play, chosen, [each.copy for each in targets])
+    reminders += live.scaled_down_lines()
     reminders += abandoned_undos((each.spec for each in stopped.values()), undo)
     if not undo and any(kept_points([each], play.shared.swarm_recovery_point) for each in stopped.values()):
         lines.append("The unfinished restore keeps its copies. For others, add -e swarm_data_points=service/NAME=ID")

@@ -229,6 +229,21 @@ class LiveRestore:
             self.lines.append(treatment.line)
         return dataclasses.replace(step, activity=treatment.activity) if step else None
 
+    def scaled_down_lines(self) -> list[str]:
+        """Name the services that get data, but that their owner has scaled to 0."""
+        users = {use.service for target in self.targets for use in target.copy.uses}
+        restarted = {step.id for step in self.services}
+        lines = []
+        for name in sorted(users.intersection(self._swarm.services)):
+            service = self._swarm.services[name]
+            is_replicated = "Replicated" in service.spec["Mode"]
+            if is_replicated and service.facts.id not in restarted and replicas_of(original_spec(service.spec)) == 0:
+                lines.append(
+                    f"service {name} is scaled to 0, and stays stopped. Before you scale it up, make sure that its "
+                    "constraints keep it on the nodes with its data"
+                )
+        return lines
+
     def _require_no_running_job(self) -> None:
         names = sorted(service.name for service in self._running_jobs)
         if not names:

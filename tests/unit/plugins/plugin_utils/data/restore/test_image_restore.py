@@ -76,3 +76,10 @@ def test_a_service_that_crashes_after_its_start_is_not_running_again(has_crashed
         "applications", {"m1": {"ansible_stats": {"data": {"quorate_applications": encode(Statistics(problems))}}}}
     )
     assert ("Running again: web" in restore_data.report(play).lines) is not has_crashed
+
+
+@pytest.mark.parametrize("tasks", [[], ["w1"]])
+def test_a_service_that_gets_data_and_stays_stopped_is_named(tasks):
+    plan = restore_data.plan(play_of(app("web", "pages", on=tasks), PAGES, wanted="service/web"))
+    for lines in (plan.description, plan.reminders):
+        assert ("service web is scaled to 0, and stays stopped" in " ".join(lines)) is not bool(tasks)

@@ -103,7 +103,9 @@ def fence_plan(
                 "stop docker.socket and docker.service there"
             )
     in_inventory = {node_id}.union(*aliases.values())
-    outsiders = [manager for manager in managers if manager.id not in in_inventory]
+    # Another entry at the address of the manager that takes over is a stale one, from before a forced leave.
+    taken = {manager.address for manager in managers if manager.id == node_id} - {""}
+    outsiders = [manager for manager in managers if manager.id not in in_inventory and manager.address not in taken]
     stopped_names = {alias for host in fence.stopped for alias in aliases[host]}
     inventory_names = stopped_names.union(infos, *(info.aliases for info in infos.values()))
     unverified += _unverified_outsiders(outsiders, peers or {}, stopped_names, inventory_names, variable)

@@ -257,7 +257,7 @@ class ForceNewCluster:
 
         A manager that moves may still run at its old address, and none of the others can run at its new one.
         """
-        taken = self.relocation.address if self.relocation else ""
+        taken = self.relocation.address if self.relocation else facts.address  # a stale entry may share it
         addresses = [address for address in (*other_managers(facts), *self.abandoned) if address != taken]
         return probe_all(addresses, cluster_id=facts.cluster_id or "", monitor=self._monitor)
 

@@ -85,7 +85,7 @@ def require_down(facts: StateFacts, peers: t.Sequence[Peer], *, down: t.Iterable
         (node_id, found[address])
         for node_id, address in facts.known_managers
         if node_id != facts.node_id
-        and address in found  # else this manager moves to that address
+        and address in found  # else this manager has that address, or moves to it
         and found[address].state != "other"
         and known.isdisjoint((node_id, address, host_of(address)))
     ]
@@ -253,7 +253,8 @@ def _is_certain(found: Survey) -> bool:
     here, health = found.local, found.health
     if found.state != "manager" or here is None or health is None:
         return True
-    others = [node.manager.address for node in found.nodes if node.manager and node.id != here.node_id]
+    own = {node.seat for node in found.nodes if node.id == here.node_id}
+    others = [node.manager.address for node in found.nodes if node.manager and node.seat not in own]
     try:
         peers = probe_all(others, cluster_id=here.cluster_id)
     except MissingLibrary:

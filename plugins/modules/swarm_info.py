@@ -219,7 +219,11 @@ managers:
     id: {description: Node ID., type: str}
     hostname: {description: Host name., type: str}
     address: {description: "Raft address, as IP and port.", type: str}
-    reachability: {description: "V(reachable), V(unreachable) or V(unknown).", type: str}
+    reachability:
+      description:
+        - V(reachable), V(unreachable) or V(unknown).
+        - Of the members that share a raft address, at most one is reachable, even if Docker lists them all as reachable.
+      type: str
     leader: {description: Whether the node is the leader., type: bool}
     state: {description: State of the node., type: str}
 quorum:
@@ -231,7 +235,9 @@ quorum:
     reachable: {description: Number of reachable managers., type: int}
     majority: {description: Number of managers that must be reachable., type: int}
     fault_tolerance: {description: Number of managers that may fail when all are reachable., type: int}
-    can_lose: {description: Number of additional managers that may fail now., type: int}
+    can_lose:
+      description: Number of additional managers that may fail now. It does not rely on a follower whose node is down.
+      type: int
     leader: {description: Node ID of the leader., type: str}
     healthy: {description: "Whether there is a leader, all managers are reachable, and no node is unknown.", type: bool}
     reasons:

@@ -85,7 +85,8 @@ verdict:
         code:
           description:
             - Machine-readable identifier.
-            - From the health of the quorum, V(no_leader), V(quorum_lost), V(managers_unreachable) or V(nodes_unknown).
+            - From the health of the quorum, V(no_leader), V(quorum_lost), V(stale_manager), V(managers_unreachable)
+              or V(nodes_unknown).
             - From the checks, V(stop_loses_quorum), V(unknown_node), V(ambiguous_node), V(fault_tolerance_too_low),
               V(even_managers), V(zone_unknown), V(zones_uneven), V(zone_holds_majority), V(address_not_on_host),
               V(address_dynamic) or V(address_not_expected).
@@ -137,7 +138,7 @@ import typing as t
 
 from ..module_utils.argspec import DOCKER, SETTLE
 from ..module_utils.engine.model import Node
-from ..module_utils.engine.quorum import ideal_spread, managers_by_zone, managers_of
+from ..module_utils.engine.quorum import ideal_spread, managers_by_zone, managers_of, stop_warnings
 from ..module_utils.engine.survey import survey
 from ..module_utils.engine.verdict import verdict
 from ..module_utils.errors import Refused
@@ -164,6 +165,8 @@ def check(host: Host) -> QuorumResult:
         addresses = own_addresses(host, [manager.address] if manager else [], declared=params["expected_address"] or "")
     names = ("stopping", "minimum_fault_tolerance", "require_odd", "zone_label", "expected_address")
     reasons = list(verdict(found, **{name: params[name] for name in names}, host_addresses=addresses))
+    for doubt in stop_warnings(found.nodes, params["stopping"]):
+        host.warn(doubt)
     result = QuorumResult(
         state=found.state,
         verdict=QuorumVerdict(ok=not reasons, reasons=reasons),

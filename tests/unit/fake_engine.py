@@ -138,6 +138,11 @@ def in_turn(*answers: Answer) -> Callable[[Request], list[Any]]:
     return answer
 
 
+def _own_address(name: str) -> str:
+    """A raft address for each name, because members that share one have a single vote. That of m1 is 10.0.0.1."""
+    return f"10.0.0.{name[1:] if name[0] == 'm' and name[1:].isdigit() else sum(name.encode()) % 256}"
+
+
 def api_node(
     name: str,
     *,
@@ -151,6 +156,7 @@ def api_node(
     address: str | None = None,
 ) -> dict[str, Any]:
     """Build a node as GET /nodes lists it. Its ID is id-NAME; managers are reachable unless told otherwise."""
+    raft_address = address or _own_address(name)
     address = address or "10.0.0.1"
     node: dict[str, Any] = {
         "ID": f"id-{name}",
@@ -160,7 +166,7 @@ def api_node(
         "Status": {"State": state, "Addr": address},
     }
     if role == "manager" and reachability != "none":
-        node["ManagerStatus"] = {"Reachability": reachability or "reachable", "Addr": f"{address}:2377"}
+        node["ManagerStatus"] = {"Reachability": reachability or "reachable", "Addr": f"{raft_address}:2377"}
         if leader:
             node["ManagerStatus"]["Leader"] = True
     return node
@@ -359,7 +365,7 @@ class FakeSwarm:
     def role_follows(self, node: dict[str, Any]) -> None:
         """Let the raft membership follow the role; a leader that goes is followed by another one."""
         if node["Spec"]["Role"] == "manager":
-            node["ManagerStatus"] = {"Reachability": "reachable", "Addr": f"{node['Status']['Addr']}:2377"}
+            node["ManagerStatus"] = {"Reachability": "reachable", "Addr": f"{_own_address(node['ID'][3:])}:2377"}
             return
         was_leader = node.pop("ManagerStatus", {}).get("Leader")
         heir = next((other for other in self.nodes.values() if "ManagerStatus" in other), None)

@@ -28,7 +28,7 @@ from ..errors import (
     error_from_answer,
 )
 from ..host.requirements import missing_requirement
-from .model import Cluster, LocalState, Node, Task, inventory_of
+from .model import Cluster, LocalState, Node, Task, inventory_of, parse_nodes
 
 try:
     import docker
@@ -288,7 +288,7 @@ class Engine:
         return self._read("/nodes", "the node list of the swarm", timeout=timeout)
 
     def nodes(self, *, timeout: float | None = None) -> list[Node]:
-        return [Node.from_api(node) for node in self.node_objects(timeout=timeout)]
+        return parse_nodes(self.node_objects(timeout=timeout))
 
     def swarm(self) -> Json:
         """GET /swarm. Holds the join tokens: never return it as it is."""

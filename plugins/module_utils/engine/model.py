@@ -142,6 +142,10 @@ class Node:
         return self.manager is not None and self.manager.reachable
 
     @property
+    def is_leader(self) -> bool:
+        return self.manager is not None and self.manager.leader
+
+    @property
     def is_back(self) -> bool:
         """Whether the node is ready and, if it has the manager role, reachable."""
         return self.state == "ready" and (self.role != "manager" or self.is_reachable)
@@ -150,6 +154,32 @@ class Node:
     def places(self) -> set[str]:
         """The addresses under which the managers know this node."""
         return {self.address, host_of(self.manager.address) if self.manager else ""} - {"", "0.0.0.0"}
+
+    @property
+    def seat(self) -> str:
+        """What has at most one vote: the raft address, or the node ID if the address is missing or a placeholder."""
+        address = self.manager.address if self.manager else ""
+        return self.id if host_of(address) in ("", "0.0.0.0", "::") else address
+
+
+def parse_nodes(entries: t.Sequence[Json]) -> list[Node]:
+    """Parse the node list. Of the members that share a raft address, at most one stays reachable.
+
+    Docker calls a member reachable if any manager answers at its address (docs/how_swarm_behaves.md, Members). The vote goes
+    to the member with the best sign of life, or else to the newest. That is a guess until the others are down.
+    """
+    nodes = [Node.from_api(entry) for entry in entries]
+    created = {entry["ID"]: entry.get("CreatedAt") or "" for entry in entries}
+
+    def liveness(node: Node) -> tuple[bool, bool, bool, str]:
+        return node.is_leader, node.state == "ready", node.state != "down", created[node.id]
+
+    voters = {node.seat: node.id for node in sorted(nodes, key=liveness) if node.is_reachable}
+    for position, node in enumerate(nodes):
+        if node.manager and node.is_reachable and voters[node.seat] != node.id:
+            manager = dataclasses.replace(node.manager, reachability="unreachable")
+            nodes[position] = dataclasses.replace(node, manager=manager)
+    return nodes
 
 
 def version_of(thing: Json) -> int:

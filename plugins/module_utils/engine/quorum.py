@@ -51,6 +51,25 @@ def reachable_of(nodes: t.Iterable[Node]) -> list[Node]:
     return [node for node in nodes if node.manager is not None and node.manager.reachable]
 
 
+def voter_in_place_of(node: Node, nodes: t.Iterable[Node]) -> Node | None:
+    """The other member that answers at the raft address of this member, as after a forced leave and a join."""
+    return next((other for other in reachable_of(nodes) if other.seat == node.seat and other.id != node.id), None)
+
+
+def is_vote_unproven(node: Node) -> bool:
+    """Whether a follower is reachable, but down.
+
+    It may vote and only lack a session, or receive messages and be unable to send any. The node list shows no difference.
+    """
+    return node.is_reachable and node.state == "down" and not node.is_leader
+
+
+def reachable_without(nodes: t.Iterable[Node], going: t.Iterable[Node]) -> list[Node]:
+    """The members that stay reachable when the engines at the raft addresses of these nodes stop."""
+    seats = {node.seat for node in going}
+    return [node for node in reachable_of(nodes) if node.seat not in seats]
+
+
 def names_of(nodes: t.Iterable[Node]) -> str:
     return ", ".join(node.name for node in nodes)
 
@@ -73,14 +92,14 @@ class QuorumHealth:
     reasons: tuple[Reason, ...]
 
 
-def quorum_health(nodes: t.Collection[Node]) -> QuorumHealth:
+def quorum_health(nodes: t.Collection[Node], is_doubtful: t.Callable[[Node], bool] = is_vote_unproven) -> QuorumHealth:
     """Judge the quorum by the node list of one manager that has a leader.
 
     The reachability in the node list is right within a second or three of a loss, long before the API stops to answer
-    (docs/how_swarm_behaves.md, Loss of the quorum).
+    (docs/how_swarm_behaves.md, Loss of the quorum). `can_lose` does not rely on the vote of a doubtful member.
     """
     members, reachable = managers_of(nodes), reachable_of(nodes)
-    leader = next((node.id for node in members if node.manager and node.manager.leader), None)
+    leader = next((node.id for node in members if node.is_leader), None)
     needed = majority(len(members))
 
     def reasons() -> Reasons:
@@ -93,7 +112,14 @@ def quorum_health(nodes: t.Collection[Node]) -> QuorumHealth:
                 f"{len(reachable)} of {len(members)} managers are reachable, {needed} are needed",
                 "Bring the missing managers back before anything else",
             )
-        missing = [node for node in members if node not in reachable]
+        stale = [node for node in members if voter_in_place_of(node, reachable)]
+        if stale:
+            yield Reason(
+                "stale_manager",
+                f"another manager answers at the raft address of {names_of(stale)}",
+                "Run quorate.swarm.health, which prints how to remove a stale entry",
+            )
+        missing = [node for node in members if node not in reachable and node not in stale]
         if missing:
             yield Reason(
                 "managers_unreachable",
@@ -107,8 +133,8 @@ def quorum_health(nodes: t.Collection[Node]) -> QuorumHealth:
         managers=len(members),
         reachable=len(reachable),
         majority=needed,
-        fault_tolerance=fault_tolerance(len(members)),
-        can_lose=max(0, len(reachable) - needed),
+        fault_tolerance=max(0, len({node.seat for node in members}) - needed),
+        can_lose=max(0, sum(not is_doubtful(node) for node in reachable) - needed),
         leader=leader,
         healthy=not found,
         reasons=found,
@@ -140,14 +166,26 @@ def stop_reasons(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> Reason
         else:
             yield Reason("unknown_node", f"the swarm has no node {wanted}", "Correct the name or the ID")
     members = managers_of(nodes)
-    staying = [node for node in reachable_of(nodes) if node not in chosen]
+    staying = reachable_without(nodes, chosen)
     going = [node for node in members if node in chosen]
     needed = majority(len(members))
     if going and len(staying) < needed:
         yield Reason(
             "stop_loses_quorum",
             f"with {names_of(going)} down, {len(staying)} of {len(members)} managers are reachable, {needed} are needed",
-            "Bring unreachable managers back first, stop fewer at once, or add managers",
+            "Bring unreachable managers back first, remove stale entries, stop fewer at once, or add managers",
+        )
+
+
+def stop_warnings(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> t.Iterator[str]:
+    """Warn if the quorum survives stopping these nodes only with votes that are unproven."""
+    going = managers_of(node for wanted in stopping for node in find_nodes(nodes, wanted))
+    staying = reachable_without(nodes, going)
+    unproven = [node for node in staying if is_vote_unproven(node)]
+    if going and len(staying) - len(unproven) < majority(len(managers_of(nodes))) <= len(staying):
+        yield (
+            f"without {names_of(going)}, the quorum depends on {names_of(unproven)}, "
+            "which the swarm lists as down and which may be unable to vote"
         )
 
 

@@ -10,7 +10,7 @@ import typing as t
 
 from ..encoding import Json
 from ..engine.model import Node, find_nodes
-from ..engine.quorum import Reason, majority, managers_of
+from ..engine.quorum import Reason, majority, managers_of, reachable_without
 from ..errors import Refused
 from .node_map import Machine, former_nodes
 from .workload import Workloads
@@ -103,7 +103,8 @@ def demotion_reasons(nodes: t.Iterable[Node], node: Node) -> list[Reason]:
     staying = [other for other in managers_of(nodes) if other.id != node.id]
     if not staying:
         return [Reason("last_manager", f"{node.name} is the last manager", "Promote another node first")]
-    reachable = sum(other.manager is not None and other.manager.reachable for other in staying)
+    # Until an entry is down, it may be the one that votes at a shared raft address.
+    reachable = len(reachable_without(staying, [] if node.state == "down" else [node]))
     needed = majority(len(staying))
     if reachable >= needed:
         return []

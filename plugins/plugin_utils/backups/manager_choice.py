@@ -7,7 +7,11 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health, stop_reasons
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import (
+    quorum_health,
+    stop_reasons,
+    stop_warnings,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import run_in_progress
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
@@ -123,6 +127,8 @@ def _objection(candidate: _BackupCandidate, swarm: Swarm, options: BackupOptions
     is_allowed = options.allow_control_plane_outage and health.reachable == health.managers <= 2
     if any(stop_reasons(info.nodes, [info.node_id])) and not is_allowed:
         return "it is the only manager" if health.managers == 1 else "stopping a manager would cost the quorum"
+    if doubt := next(stop_warnings(info.nodes, [info.node_id]), ""):
+        return doubt
     if not info.facts.workloads or not swarm.view.facts.workloads:
         return f"the workloads of {host} could not be read"
     if candidate.impact.interrupted:

@@ -15,7 +15,7 @@ from ...archive import former_snapshot, pruning, verification, writing
 from ...archive.manifest import archive_name
 from ...archive.retention import rules_of, series_of
 from ...engine.model import Node
-from ...engine.quorum import quorum_health
+from ...engine.quorum import quorum_health, stop_warnings
 from ...engine.survey import survey, wait_until_settled
 from ...errors import (
     BadArchive,
@@ -110,6 +110,8 @@ class Backup:
         if refusal:
             raise refusal
         require_quorum_without(nodes, node, allow_control_plane_outage=self.params["allow_control_plane_outage"])
+        for doubt in stop_warnings(nodes, [node.id]):
+            self.host.warn(doubt)
 
     def _settled_nodes(self) -> tuple[Node, ...]:
         try:

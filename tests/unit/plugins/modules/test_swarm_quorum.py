@@ -151,7 +151,7 @@ def test_zones(api: FakeApi, run_module: RunModule) -> None:
         ("10.0.0.1", None, []),
         ("10.0.0.1", "10.0.0.1", []),
         ("10.0.0.77", None, ["address_dynamic"]),
-        ("10.0.0.3", "10.0.0.1", ["address_not_on_host", "address_not_expected"]),
+        ("10.0.0.9", "10.0.0.1", ["address_not_on_host", "address_not_expected"]),
     ],
 )
 def test_addresses(

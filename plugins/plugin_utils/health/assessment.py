@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import QuorumHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import (
     created_at,
     newest_archive,
@@ -41,6 +42,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
     Findings,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import NewestArchive, NodeHealth, SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.votes import observed_quorum
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
@@ -56,15 +58,16 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     engines.check_unattached_containers,
     clocks.check_skew,
     clocks.check_certificates_valid,
+    managers.check_addresses,
     network.check_ports,
     consensus.check_leader,
+    managers.check_stale,
     managers.check_reachable,
     managers.check_locked,
     managers.check_all_queried,
     managers.check_stays_down,
     consensus.check_fault_tolerance,
     consensus.check_zones,
-    managers.check_addresses,
     nodes.check_hostnames,
     nodes.check_states,
     engines.check_versions,
@@ -106,14 +109,15 @@ def assess(context: Context) -> SwarmHealth:
     members = [_member(context, node_id) for node_id in sorted(member_ids)]
     found = (finding for check in CHECKS for finding in check(context))
     findings = _reported(context.play, swarm.cluster_id, members, found)
+    quorum = observed_quorum(context)
     return SwarmHealth(
         cluster_id=swarm.cluster_id,
         host=swarm.host,
         hosts=sorted(swarm.infos),
         worst=findings[0].severity if findings else None,
         findings=findings,
-        summary=f"swarm {swarm.cluster_id}: {_count_findings(findings)}; {_describe_quorum(context)}",
-        quorum=swarm.view.quorum,
+        summary=f"swarm {swarm.cluster_id}: {_count_findings(findings)}; {_describe_quorum(context, quorum)}",
+        quorum=quorum,
         autolock=cluster.autolock if cluster else None,
         root_ca_issued=cluster.root_ca_issued if cluster else None,
         root_ca_expires=cluster.root_ca_expires if cluster else None,
@@ -165,11 +169,10 @@ def _count_findings(findings: t.Iterable[Finding]) -> str:
     return ", ".join(f"{count} {severity}{'s' * (count > 1)}" for severity, count in counts.items()) or "healthy"
 
 
-def _describe_quorum(context: Context) -> str:
-    quorum = context.swarm.view.quorum
+def _describe_quorum(context: Context, quorum: QuorumHealth | None) -> str:
     if quorum is None:
         return "no leader"
-    leader = next((context.name_of(node) for node in context.nodes if node.manager and node.manager.leader), "none")
+    leader = next((context.name_of(node) for node in context.nodes if node.is_leader), "none")
     return f"{quorum_summary(quorum)}, leader {leader}"
 
 
@@ -185,7 +188,7 @@ def _member(context: Context, node_id: str) -> NodeHealth:
         state=info.state if host else None,
         is_manager=node.manager is not None if node else directory.role == "manager",
         reachable=bool(node and node.is_reachable),
-        leader=bool(node and node.manager and node.manager.leader),
+        leader=bool(node and node.is_leader),
         availability=node.availability if node else None,
         zone=node.labels.get(context.play.shared.swarm_zone_label) if node else None,
         engine_version=node.engine_version if node else None,

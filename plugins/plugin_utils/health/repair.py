@@ -153,6 +153,9 @@ def reason_to_skip(swarm: SwarmSummary, member: NodeHealth, obstacle: str, remed
     uncertain = sorted({finding.id for finding in swarm.findings}.intersection(UNCERTAIN_STATE))
     if uncertain:
         return f"the state of its swarm is not certain: {', '.join(uncertain)}"
+    for finding in swarm.findings:
+        if finding.id == "stale_manager" and member.node_id in finding.object:
+            return f"its entry is stale. {finding.remedy}"
     if member.state == "locked":
         return "it is locked, and a restart does not unlock it: run quorate.swarm.unlock"
     if remedy == "replace":

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import listed_archives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import rejoin_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context, EscrowCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.data_assessment import assess_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles, hosts_to_diagnose
@@ -251,7 +252,7 @@ def report(play: Play) -> HealthResult:
     """Add the printed report, the failures and the statistic to the result of judge()."""
     result = play.required("result", HealthResult)
     fatal = _FATAL[play.options_for(HealthOptions).fail_on]
-    lines = _report_lines(result, fatal)
+    lines = _report_lines(result, fatal, play.members("swarm_managers_group"))
     failures = _failures(result, fatal) + _broken_by_remedy(play)
     swarms = [SwarmHealthStats.of(swarm) for swarm in result.swarms]
     stats = HealthStats(swarms, result.worst, result.others, result.unsettled, lines, failures)
@@ -259,7 +260,7 @@ def report(play: Play) -> HealthResult:
     return dataclasses.replace(result, lines=lines, failures=failures, stats=stats, verdict=verdict)
 
 
-def _report_lines(result: HealthResult, fatal: t.Container[str]) -> list[str]:
+def _report_lines(result: HealthResult, fatal: t.Container[str], managers: t.Container[str]) -> list[str]:
     lines = []
     for swarm in result.swarms:
         # The summary callback moves the problems to the end, away from the heading of their swarm.
@@ -272,12 +273,24 @@ def _report_lines(result: HealthResult, fatal: t.Container[str]) -> list[str]:
             lines += volume_lines(swarm.data)
         lines += [with_brief(f"  {line}", line + where) for line in _finding_lines(swarm.findings, fatal)]
     lines += [f"ERROR {error}" for error in _inventory_errors(result)]
-    for other in result.others:
-        if not other.problem:
-            reason = _HARMLESS.get(other.state, "it is in no swarm")
-            data_root = f" (data root {other.data_root})" if other.data_root and other.state == "inactive" else ""
-            lines.append(f"host {other.host}: nothing to check, {reason}{data_root}")
+    lines += [_stray_line(other, result.swarms, managers) for other in result.others if not other.problem]
     return lines
+
+
+def _stray_line(other: StrayHost, swarms: t.Sequence[SwarmHealth], managers: t.Container[str]) -> str:
+    """Describe a host outside the known swarms that does not fail the run."""
+    data_root = f" (data root {other.data_root})" if other.data_root and other.state == "inactive" else ""
+    if other.state != "inactive" or other.host not in managers:
+        return f"host {other.host}: nothing to check, {_HARMLESS.get(other.state, 'it is in no swarm')}{data_root}"
+    if not swarms:
+        remedy = "Run quorate.swarm.restore if it has lost its swarm, or quorate.swarm.bootstrap for a new one"
+    elif all(swarm.host for swarm in swarms):
+        remedy = f"To make it a manager: {rejoin_command(other.host)}"
+    else:
+        remedy = "If it was a manager, its vote is lost, and it cannot join before quorum_lost is fixed"
+    return (
+        f"WARNING host {other.host}: the inventory lists it as a manager, but it is in no swarm{data_root}. {remedy}."
+    )
 
 
 def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str]) -> list[str]:

@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.rescue import second_hosts, without_second_host
 
 REPAIR = "ansible-playbook quorate.swarm.repair"
+RECOVER_QUORUM = "ansible-playbook quorate.swarm.recover_quorum"
 EXTEND_ROOT_CA = (
     "Docker cannot rotate an expired root CA. Restart no engine by hand. A repair extends the root CA, and restarts "
     f"all engines and their containers. To see its plan, run: {REPAIR}"
@@ -97,6 +98,11 @@ def _command(choice: RepairChoice, infos: HostInfos, diagnoses: Diagnoses) -> st
         return without_second_host(choice.rescue, diagnoses[choice.rescue]).remedy.replace(
             "run again", f"run: {REPAIR}"
         )
+    if choice.stays_leaderless:
+        # A recovery itself restarts an engine that has dropped its intact state, as after a failed --force-new-cluster.
+        kinds = {damage.kind for host in choice.members for damage in diagnoses[host].damage}
+        if kinds == {"engine"} and all(infos[host].state == "inactive" for host in choice.members):
+            return f"Too few managers answer for a quorum. Start the hosts of those that still exist, and run: {RECOVER_QUORUM}"
     loss = diagnoses[choice.alone].loss if choice.alone else None
     if choice.force and any(info.is_silent for info in infos.values()):
         return f"Bring the managers back that do not answer, or name them in repair_lost_managers. Then run: {REPAIR}"

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
     from_reasons,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import disagreements
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.votes import observed_quorum, stale_members
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import identity_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import module_command
@@ -73,20 +74,25 @@ def _quorum_remedy(context: Context, managers: HostInfos) -> str:
 
 
 def check_fault_tolerance(context: Context) -> Findings:
-    if not context.swarm.host:
+    health = observed_quorum(context)
+    if health is None:
         return
-    health = quorum.quorum_health(context.nodes)
+    stale = stale_members(context)
     if health.managers == 1:
         what = "the swarm has a single manager, and cannot be managed if that fails"
         remedy = "Promote two workers, or add managers with quorate.swarm.bootstrap"
         yield Finding("single_manager", "warning", what, remedy=remedy)
-    yield from from_reasons(quorum.odd_reasons(health.managers), "warning")
+    yield from from_reasons(quorum.odd_reasons(health.managers - len(stale)), "warning")
     required = context.options.fault_tolerance
     if required is None:
         required = 0 if health.managers == 1 and len(_listed_managers(context)) == 1 else 1
     for reason in quorum.tolerance_reasons(health, required):
         remedy = reason.remedy
-        if health.reachable == health.managers:
+        if stale:
+            remedy = "Fix stale_manager first"
+        elif health.can_lose < health.reachable - health.majority:
+            remedy = "A reachable manager may be unable to vote. Fix the other findings about managers and their ports"
+        elif health.reachable == health.managers:
             remedy += f", or accept the risk with health_fault_tolerance={health.can_lose}"
         yield Finding(reason.code, "error", reason.message, remedy=remedy)
 

@@ -7,25 +7,60 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import rejoin_command, removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import CANNOT_START, described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.votes import stale_members
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import move_command
 
 _UNLOCK = "ansible-playbook quorate.swarm.unlock"
 _RESTART = "ansible-playbook quorate.swarm.health -e health_remedy=restart -e health_confirmed=true"
 
 
+def check_stale(context: Context) -> Findings:
+    voters = stale_members(context)
+    for node in context.nodes:
+        if node.id not in voters:
+            continue
+        voter = voters[node.id]
+        what = (
+            f"this entry is stale: {voter.name} has its raft address {node.seat} now. It cannot vote, even if Docker "
+            "lists it as reachable, but it counts as a member of the quorum"
+        )
+        host = _former_host(context, node)
+        if host and host == context.hosts.get(voter.id):
+            remedy = f"Remove it, and pass its labels and availability on to the new node: {rejoin_command(host)}"
+        else:
+            remedy = removal_advice(context, node, "Remove it")
+        yield Finding("stale_manager", "error", what, node.name, remedy=remedy)
+
+
+def _former_host(context: Context, node: Node) -> str:
+    """The host that has the name and address of a node, but is now another node of this swarm or in no swarm."""
+    for host, info in sorted(context.troubles.infos.items()):
+        has_rejoined = host in context.swarm.infos and info.state in ("manager", "worker")
+        has_left = info.state == "inactive" and not info.facts.unused_states and host not in context.troubles.diagnoses
+        if (has_rejoined or has_left) and machine_of(info).match(Machine.of(node)) is Match.ADDRESS:
+            return host
+    return ""
+
+
 def check_reachable(context: Context) -> Findings:
+    stale = stale_members(context)
     for node in quorum.managers_of(context.nodes):
         info = context.info_of(node)
-        if node.is_reachable or (info and info.state == "locked"):  # see check_locked
+        if node.is_reachable or node.id in stale or (info and info.state == "locked"):  # see check_locked
             continue
         state = described_state(info) if info else "it is not a host of this play"
-        what = f"the swarm cannot reach this manager ({state})"
         remedy = context.fix_first(node) or _unreachable_remedy(context, node)
+        if info is None and (host := _former_host(context, node)):
+            state = f"its host {host} left the swarm without a demotion, or was reinstalled"
+            remedy = f"Replace the entry, and make {host} a manager again: {rejoin_command(host)}"
+        what = f"the swarm cannot reach this manager ({state})"
         yield Finding("manager_unreachable", "error", what, context.name_of(node), remedy=remedy)
 
 
@@ -111,3 +146,9 @@ def check_addresses(context: Context) -> Findings:
                 yield Finding(
                     reason.code, "error", reason.message, host, remedy=f"{reason.remedy}: {move_command(host)}"
                 )
+
+
+def renumbered_hosts(context: Context) -> set[str]:
+    """The managers whose host lacks their raft address, unless the site has accepted that."""
+    found = [finding for finding in check_addresses(context) if finding.id == "address_not_on_host"]
+    return {finding.object for finding in found if not context.accepted.covers(finding.id, finding.object)}

@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import Link, LinkEnd, blocked_links
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.bridge_routes import bridge_remedy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.clones import cloned_hosts
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.managers import renumbered_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import ad_hoc_command
@@ -43,10 +44,10 @@ _CERTAIN = (network.IPVS_MISSING, network.RULES_MISSING)
 def check_ports(context: Context) -> Findings:
     """Report the network problems that both queries have shown.
 
-    A blocked port or a clone is reported in place of the problems that it causes.
+    A blocked port, a clone or a lost address is reported in place of the problems that it causes.
     """
-    cloned = cloned_hosts(context)
-    confused = cloned.union(view.host for view in Views(context.swarm.infos).displaced)
+    misaddressed = cloned_hosts(context) | renumbered_hosts(context)
+    confused = misaddressed.union(view.host for view in Views(context.swarm.infos).displaced)
     blocked = [
         link
         for link in blocked_links(context)
@@ -56,7 +57,7 @@ def check_ports(context: Context) -> Findings:
     first = dataclasses.replace(context.swarm, infos={host: context.play.infos[host] for host in context.swarm.infos})
     earlier = {problem.key for problem in _problems(Observation(context.play, first))}
     for problem in _problems(context):
-        is_explained = _is_caused_by(problem, blocked) or not cloned.isdisjoint(problem.hosts)
+        is_explained = _is_caused_by(problem, blocked) or not misaddressed.isdisjoint(problem.hosts)
         if problem.kind not in _CERTAIN and problem.key in earlier and not is_explained:
             yield _finding(problem)
 

@@ -660,7 +660,7 @@ def test_every_swarm_has_its_verdict_and_hosts_in_none_are_named() -> None:
         ("x8", False),
         ("x9", False),
     ]
-    assert "host x7: nothing to check, it is in no swarm" in verdict["lines"]
+    assert "WARNING host x7: the inventory lists it as a manager, but it is in no swarm" in verdict["lines"][-1]
     assert len(verdict["failures"]) == 3
 
 

@@ -75,7 +75,8 @@ def test_a_port_that_is_closed_everywhere_is_one_finding() -> None:
 @pytest.mark.parametrize(("source", "severity"), [("m3", "error"), ("w1", "warning")])
 def test_the_cluster_port_matters_most_between_managers(source: str, severity: str) -> None:
     infos = with_worker(**{source: [probe("cluster", M1), probe("cluster", M2)]})
-    assert named(judge(infos)) == [("cluster_port_blocked", severity, source)]
+    lost_vote = [("fault_tolerance_too_low", "error", "blue")] if source == "m3" else []
+    assert named(judge(infos)) == [("cluster_port_blocked", severity, source), *lost_vote]
 
 
 @pytest.mark.parametrize("state", ["daemon_down", "locked", "error"])

@@ -9,6 +9,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ...engine.quorum import voter_in_place_of
 from ...engine.survey import survey
 from ...errors import ELECTION_ERRORS, Refused
 from ...file_names import NODE_KEY
@@ -150,7 +151,8 @@ def _inspect_swarm(host: Host, facts: UnlockKeyFacts) -> str:
     facts.cluster_id = cluster.id
     facts.node_id = found.local.node_id if found.local else None
     facts.autolock = cluster.autolock
-    facts.unreachable_managers = [node.name for node in found.nodes if node.manager and not node.manager.reachable]
+    missing = [node for node in found.nodes if node.manager and not node.is_reachable]
+    facts.unreachable_managers = [node.name for node in missing if not voter_in_place_of(node, found.nodes)]
     return key
 
 

@@ -303,6 +303,14 @@ def test_auto_closes_no_published_port_unless_the_managers_take_no_traffic() -> 
     assert backup.plan(play_of(infos, method="auto", managers_take_traffic=False)).methods == {"m2": "cold"}
 
 
+def test_auto_does_not_rely_on_the_vote_of_a_manager_that_is_down() -> None:
+    infos = with_port("host", "m3")
+    assert backup.plan(play_of(infos, method="auto")).methods == {"m2": "cold"}
+    for seen in infos.values():
+        seen["nodes"] = [{**node, "state": "down"} if node["hostname"] == "m3" else node for node in seen["nodes"]]
+    assert backup.plan(play_of(infos, method="auto")).methods == {"m2": "hot"}
+
+
 def test_auto_stops_a_manager_without_the_task_of_a_host_port() -> None:
     assert backup.plan(play_of(with_port("host", "m2", "w1"), method="auto")).methods == {"m3": "cold"}
     assert backup.plan(play_of(with_port("host", "m1", "m2", "m3"), method="auto")).methods == {"m2": "hot"}

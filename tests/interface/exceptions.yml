@@ -12,5 +12,5 @@ changes:
   "module swarm_member option listen_address: default changed": Same address, but a rejoin keeps the previous one.
   "module swarm_unlock_key option rotate: default changed": The values never and false mean the same.
   "role backup/main option backup_method: default changed": A cold backup could interrupt applications unasked.
-  "role rotate_unlock_key/main option rotate_unlock_key_policy: default changed": &auto The value auto acts as the default did.
+  "role rotate_unlock_key/main option rotate_unlock_key_policy: default changed": &auto Same behaviour.
   "role rotate_unlock_key/delegated option rotate_unlock_key_policy: default changed": *auto

@@ -39,7 +39,8 @@ argument_specs:
         default: {}
       rotate_unlock_key_autolock: &autolock
         description:
-          - Switch autolock on or off. If it is already on, V(enabled) leaves the rotation to O(rotate_unlock_key_policy).
+          - Switch autolock on or off. If it is already on, V(enabled) leaves the rotation to
+            O(rotate_unlock_key_policy).
           - The last key stays in the escrow, because old archives and managers that were down need it.
         type: str
         choices: [unchanged, enabled, disabled]

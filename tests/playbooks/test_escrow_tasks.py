@@ -62,7 +62,7 @@ def test_a_new_key_that_the_store_refuses_is_not_lost(site, store):
     for playbook in ("unlock", "rotate_unlock_key"):
         run = site.play(playbook, **store)
         assert run.status == 0, run.output
-    assert stored(site) == {new: False, KEY: True}
+    assert stored(site) == {site.world.swarms[RED]["key"]: False, new: True, KEY: True}
 
 
 @thorough

@@ -12,6 +12,7 @@ MODULES = {
     ("membership", "delegated_report"): "membership",
     ("rotate_unlock_key", "delegated_plan"): "delegated_rotation",
     ("rotate_unlock_key", "delegated_change"): "delegated_rotation",
+    ("rotate_unlock_key", "delegated_ready"): "delegated_rotation",
     ("rotate_unlock_key", "delegated_retire"): "delegated_rotation",
     ("rotate_unlock_key", "delegated_report"): "delegated_rotation",
 }

@@ -96,9 +96,34 @@ def idle_count(spec: Json, tasks: t.Iterable[Task]) -> int:
 
 def unreplaced_tasks(spec: Json, tasks: t.Iterable[Task]) -> list[Task]:
     """The tasks that have exited, and for which the restart policy starts no successor."""
+    return [task for task in _without_successor(spec, tasks) if task.state in ("complete", "failed")]
+
+
+def abandoned_tasks(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
+    """The tasks of a server that Swarm leaves down, however they have ended.
+
+    Of a global service, they include those on nodes that may no longer run it.
+    """
+    if runs_to_completion(spec, tasks):
+        return []
+    is_server = purpose_of(spec) is Purpose.SERVER
+    ended = [task for task in _without_successor(spec, tasks) if is_server or task.state != "complete"]
+    if "Replicated" not in spec["Mode"]:
+        return ended
+    vacant = replicas_of(spec) - len({task.slot for task in tasks if is_active(task)})
+    return sorted(ended, key=lambda task: task.slot)[: max(0, vacant)]  # a slot that was scaled away keeps its task
+
+
+def resting_tasks(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
+    """The tasks of a job that wait out its restart delay, which may last for days. No operation waits for them."""
+    waiting = [task for task in tasks if task.desired == "ready" and is_active(task)]
+    return waiting if waiting and runs_to_completion(spec, tasks) else []
+
+
+def _without_successor(spec: Json, tasks: t.Iterable[Task]) -> list[Task]:
     is_limited = bool(restart_policy(spec).get("MaxAttempts"))
-    exited = [history[0] for history in _positions(spec, tasks) if history[0].state in ("complete", "failed")]
-    return [task for task in exited if not is_restarted(spec, task.state) or (is_limited and task.desired in REPLACED)]
+    ended = [history[0] for history in _positions(spec, tasks) if not is_active(history[0])]
+    return [task for task in ended if not is_restarted(spec, task.state) or (is_limited and task.desired in REPLACED)]
 
 
 def _positions(spec: Json, tasks: t.Iterable[Task]) -> list[list[Task]]:

@@ -8,23 +8,16 @@ from __future__ import annotations
 import typing as t
 
 from ..encoding import Json
-from ..engine.activity import runs_to_completion, unreplaced_tasks
-from ..engine.model import Task, replicas_of
+from ..engine.activity import abandoned_tasks, runs_to_completion
+from ..engine.model import Task
 from ..engine.placement import is_active
-from ..engine.purpose import Purpose, purpose_of
 from ..engine.running_tasks import by_service
 from ..raft.workloads import StoredWorkloads, api_service, api_task
 
 
 def clean_exits(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
     """The tasks of a known server that have exited with status 0, as at a shutdown, and that Swarm does not replace."""
-    if purpose_of(spec) is not Purpose.SERVER:
-        return []
-    exited = [task for task in unreplaced_tasks(spec, tasks) if task.state == "complete"]
-    if "Replicated" not in spec["Mode"]:
-        return exited
-    vacant = replicas_of(spec) - len({task.slot for task in tasks if is_active(task)})
-    return sorted(exited, key=lambda task: task.slot)[: max(0, vacant)]  # a slot that was scaled away keeps its task
+    return [task for task in abandoned_tasks(spec, tasks) if task.state == "complete"]
 
 
 def archived_servers(stored: StoredWorkloads) -> list[str]:

@@ -14,7 +14,7 @@ import typing as t
 
 from ...data.locations import service_of
 from ...encoding import Json
-from ...engine.activity import idle_count
+from ...engine.activity import idle_count, resting_tasks
 from ...engine.client import Engine
 from ...engine.model import TASK_ID_LABEL, Node, Task, subnets_of
 from ...engine.placement import REPLACED
@@ -119,7 +119,8 @@ def await_services(engine: Engine, service_ids: t.Collection[str], ended: t.Coll
         histories = by_service(services.tasks)
         for service in awaited:
             spec, history = service["Spec"], histories[service["ID"]]
-            counts[service["ID"]] += max(idle_count(spec, history), completed_count(spec, history))
+            resting = len(resting_tasks(spec, history))  # also after a run that has failed
+            counts[service["ID"]] += max(idle_count(spec, history), completed_count(spec, history), resting)
         if time.monotonic() - started >= _UNSCHEDULABLE:
             counts.update(task.service_id for task in services.tasks if _is_unschedulable(task))
         return all(counts[each["ID"]] >= desired_count(each) for each in awaited)

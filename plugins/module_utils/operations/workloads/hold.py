@@ -16,6 +16,7 @@ import time
 import typing as t
 
 from ...encoding import Json
+from ...engine.activity import resting_tasks
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.placement import REPLACED, is_active
@@ -183,8 +184,8 @@ class NodeHolds:
         """The held tasks of a service that do not run yet."""
         slots = self.holds[service_id].slots
         own = [task for task in self.tasks if task.service_id == service_id and task.slot in slots]
-        if self.holds[service_id].unawaited:
-            own = [task for task in own if not task.node_id]
+        unawaited = own if self.holds[service_id].unawaited else resting_tasks(self.services[service_id], own)
+        own = [task for task in own if not (task.node_id and task in unawaited)]
         return [task for task in own if task.desired not in REPLACED and task.state != "running"]
 
     def revive(self, *, with_global: bool = True) -> bool:

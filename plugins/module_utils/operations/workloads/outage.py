@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ...engine.activity import resting_tasks
 from ...engine.client import Engine
 from ...engine.model import Task
+from ...engine.running_tasks import by_service
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment, seconds_of
 from ...results.interruption import Interruption
@@ -66,11 +68,17 @@ def wait_until_running(
     """Wait for the successors of the stopped tasks of one node. Returns the outages. Raises TimedOut."""
     if not stopped:
         return []
+    specs = {service["ID"]: service["Spec"] for service in engine.services()}
+
+    def awaited(seen: t.Sequence[Task]) -> list[Task]:
+        histories = by_service(seen)
+        resting = {task.position for key, spec in specs.items() for task in resting_tasks(spec, histories[key])}
+        return [task for task in missing(stopped, seen) if task.position not in resting]
 
     def wait(seconds: float) -> list[Task]:
         return watch(
             engine.tasks,
-            lambda seen: not missing(stopped, seen),
+            lambda seen: not awaited(seen),
             first=list(stopped),
             timeout=seconds,
             tolerate=ELECTION_ERRORS,
@@ -78,12 +86,12 @@ def wait_until_running(
 
     patience = min(timeout, PLACED_IN)
     tasks = wait(patience)
-    if missing(stopped, tasks):
+    if awaited(tasks):
         if any(task.state == "pending" and not task.node_id for task in tasks):
             replace_overlooked(engine, stopped[0].node_id, stopped)
         tasks = wait(timeout - patience)
     names = {service["ID"]: service["Spec"]["Name"] for service in engine.services()}
-    late = sorted({names[task.service_id] for task in missing(stopped, tasks) if task.service_id in names})
+    late = sorted({names[task.service_id] for task in awaited(tasks) if task.service_id in names})
     if late:
         cause = f"{', '.join(late)} did not run again within {timeout:g} s"
         raise TimedOut("restart the stopped tasks", cause, f"Run: docker service ps --no-trunc {' '.join(late)}")

@@ -153,3 +153,30 @@ def test_a_new_spec_keeps_an_empty_placement_and_carries_the_registry_login(sche
     placer.write_spec(Engine(), "id-web", spec, registry_login="login")
     (request,) = api.asked("POST")
     assert (request.body["TaskTemplate"]["Placement"], request.headers) == ({}, {"X-Registry-Auth": "login"})
+
+
+def with_restart_delay(service, seconds):
+    service["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": "any", "Delay": seconds * 10**9}
+    return service
+
+
+def test_a_server_in_its_restart_delay_is_awaited_but_a_resting_job_is_not(scheduler):
+    scheduler.add(with_restart_delay(api_service("web"), 20), "w1")
+    scheduler.add(with_restart_delay(api_service("nightly"), 86400), "w1")
+    stopped = Engine().tasks()
+    for task in scheduler.swarm.tasks:
+        task.update(ID=f"after-{task['ID']}", Status={"State": "ready"}, DesiredState="ready")
+    with pytest.raises(TimedOut, match=": web did not run again"):
+        outage.wait_until_running(Engine(), stopped, timeout=11)
+    assert outage.wait_until_running(Engine(), stopped[1:], timeout=11) == []
+
+
+def test_a_release_does_not_wait_for_a_job_that_passed_for_a_server_when_it_was_held(scheduler, hold_w1):
+    service = with_restart_delay(database(), 300)
+    service["Spec"]["TaskTemplate"]["ContainerSpec"]["Command"] = ["export"]
+    scheduler.add(service, "w1")
+    assert hold_w1()["services"] == ["db"]
+    (task,) = scheduler.swarm.tasks
+    scheduler.swarm.tasks.append({**task, "ID": "next", "Status": {"State": "ready"}, "DesiredState": "ready"})
+    task.update(Status={"State": "complete"}, DesiredState="shutdown")
+    assert hold.release(Engine(), "id-w1", timeout=15) == ["db"]

@@ -46,14 +46,14 @@ _VXLAN_BYTES, _IPSEC_BYTES = 50, 26
 _CONSEQUENCE = "containers on it and on other nodes do not find each other"
 
 
-def problems(seen: Observation, joining: t.Container[str] = ()) -> list[Problem]:
-    """Return the problems of the overlay networks. The hosts in `joining` need not have found the others yet."""
+def problems(seen: Observation) -> list[Problem]:
+    """Return the problems of the overlay networks."""
     views = Views(seen.swarm.infos)
     return [
-        *_gossip_problems(seen, views, joining),
-        *_problems_outside_the_play(seen, views, joining),
-        *_packet_problems(seen, views, joining),
-        *_name_problems(seen, views, joining),
+        *_gossip_problems(seen, views),
+        *_problems_outside_the_play(seen, views),
+        *_packet_problems(seen, views),
+        *_name_problems(seen, views),
         *(problem for view in views.all for problem in _host_problems(seen, view)),
     ]
 
@@ -94,19 +94,15 @@ def _is_explained_by_ingress(problem: Problem, before: Observation) -> bool:
     """Whether as many links between these hosts were already dead on the ingress network, which every node is on."""
     views = Views(before.swarm.infos)
     ingress = {network.name for view in views.all for network in view.overlay.networks if network.ingress}
-    dead = (
-        each for each in _packet_problems(before, views, ()) if each.kind == UNREACHABLE and each.subject in ingress
-    )
+    dead = (each for each in _packet_problems(before, views) if each.kind == UNREACHABLE and each.subject in ingress)
     return any(set(problem.hosts) <= set(each.hosts) and problem.broken <= each.broken for each in dead)
 
 
-def _gossip_problems(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+def _gossip_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
     for split in views.splits:
         view, other = split.outsider, split.reference.host
         remedy = restart_engine(seen, view.host)
-        problem = _absence(view.host, other, split.tests, remedy, hosts=(view.host, other))
-        if problem.kind != PEER_MISSING or not (view.host in joining or other in joining):
-            yield problem
+        yield _absence(view.host, other, split.tests, remedy, hosts=(view.host, other))
     for view in views.displaced:
         message = (
             "the engine has dropped itself from its gossip peers, as when a clone has used its address, so it does not "
@@ -115,7 +111,7 @@ def _gossip_problems(seen: Observation, views: Views, joining: t.Container[str])
         yield Problem(PEER_MISSING, view.host, message, restart_engine(seen, view.host), "warning", hosts=(view.host,))
 
 
-def _problems_outside_the_play(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+def _problems_outside_the_play(seen: Observation, views: Views) -> t.Iterator[Problem]:
     """The gossip problems of nodes that have not reported, as the first manager sees them."""
     manager = next((view for view in views.all if view.is_manager), None)
     if manager is None:
@@ -128,9 +124,7 @@ def _problems_outside_the_play(seen: Observation, views: Views, joining: t.Conta
         if node is None or (info and not info.is_silent) or (info and test.port_error):
             continue  # its engine or its host is down, which the swarm has not noticed yet
         remedy = "Run on an inventory that has this node: ansible-playbook quorate.swarm.bring_nodes_back"
-        problem = _absence(seen.name_of(node), manager.host, [test], remedy, hosts=(manager.host,))
-        if problem.kind != PEER_MISSING or manager.host not in joining:
-            yield problem
+        yield _absence(seen.name_of(node), manager.host, [test], remedy, hosts=(manager.host,))
 
 
 def _absence(name: str, other: str, tests: t.Sequence[AbsentPeer], restart: str, *, hosts: tuple[str, ...]) -> Problem:
@@ -166,17 +160,16 @@ class _OverlayLink(t.NamedTuple):
         return all(path.address != self.target.data_path_address for path in self.network.paths or ())
 
 
-def _packet_problems(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+def _packet_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
     """One problem for each network and cause. Only hosts of the play count as targets: a Windows node need not answer."""
     lost, too_large = collections.defaultdict(list), collections.defaultdict(list)
     for view, network, others in views.pairs():
         if network.paths is None or network.mtu is None:
             continue
         largest = {path.address: path.largest for path in network.paths}
-        lacks_endpoints = len(largest) < max(len(others), len(network.peers) - 1) and view.host not in joining
+        lacks_endpoints = len(largest) < max(len(others), len(network.peers) - 1)
         for other in others:
-            unknown = 0 if lacks_endpoints and other.host not in joining else None
-            size = largest.get(other.data_path_address, unknown)
+            size = largest.get(other.data_path_address, 0 if lacks_endpoints else None)
             if size == 0:
                 lost[network.name].append(_OverlayLink(view, other, network, 0))
             elif size is not None and size < network.mtu:
@@ -258,16 +251,13 @@ def _mtu_too_large(links: t.Sequence[_OverlayLink]) -> Problem:
     return _link_problem(MTU_TOO_LARGE, links, message, remedy)
 
 
-def _name_problems(seen: Observation, views: Views, joining: t.Container[str]) -> t.Iterator[Problem]:
+def _name_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
     """Compare what the DNS server of each host answers with the tasks that run on the others."""
     unknown: dict[str, dict[tuple[str, str], View]] = collections.defaultdict(dict)
     for view, network, others in views.pairs():
-        if view.host in joining:
-            continue
         for other in others:
-            if other.host not in joining:
-                for service in _unresolved_services(view, network, other):
-                    unknown[service][view.host, other.host] = other
+            for service in _unresolved_services(view, network, other):
+                unknown[service][view.host, other.host] = other
     unannounced = _unannounced_tasks(seen, views)
     for service, silent in unannounced.items():
         for owner in silent:

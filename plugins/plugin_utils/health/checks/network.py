@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses i
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CLUSTER, GOSSIP, OVERLAY
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import BRING_NODES_BACK
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_remedies import renew_endpoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_views import Views
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
@@ -59,7 +60,7 @@ def check_ports(context: Context) -> Findings:
     for problem in _problems(context):
         is_explained = _is_caused_by(problem, blocked) or not misaddressed.isdisjoint(problem.hosts)
         if problem.kind not in _CERTAIN and problem.key in earlier and not is_explained:
-            yield _finding(problem)
+            yield _finding(_with_patience(context, problem))
 
 
 def check_host_networking(context: Context) -> Findings:
@@ -67,9 +68,25 @@ def check_host_networking(context: Context) -> Findings:
 
 
 def _problems(seen: Observation) -> list[Problem]:
-    ages = {host: info.facts.ports.gossip_seconds for host, info in seen.swarm.infos.items() if info.facts.ports}
-    joining = [host for host, age in ages.items() if (age or 0) < _REJOIN_SECONDS]
-    return [*network.problems(seen, joining), *network.tcp_problems(seen)]
+    return [*network.problems(seen), *network.tcp_problems(seen)]
+
+
+def _with_patience(seen: Observation, problem: Problem) -> Problem:
+    """Put a harmless remedy first while the overlay networks may still be forming."""
+    started = []
+    for host in problem.hosts:
+        ports = seen.swarm.infos[host].facts.ports
+        if ports and ports.gossip_seconds is not None and ports.gossip_seconds < _REJOIN_SECONDS:
+            started.append(host)
+    if not started or problem.kind not in (network.PEER_MISSING, network.UNRESOLVED, network.UNREACHABLE):
+        return problem
+    remedy = (
+        f"The engine of {abridged(started)} has only just started, so the overlay networks may not have formed yet. "
+        f"Check again in two minutes, or connect the nodes now: {BRING_NODES_BACK}"
+    )
+    if problem.kind != network.PEER_MISSING:
+        remedy += f". If that does not help: {problem.remedy}"
+    return dataclasses.replace(problem, remedy=remedy)
 
 
 def _finding(problem: Problem) -> Finding:

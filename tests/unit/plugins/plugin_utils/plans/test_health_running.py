@@ -113,16 +113,18 @@ def test_an_accepted_port_costs_no_second_query() -> None:
     assert health.plan(played(infos, swarm_accepted_findings=["overlay_port_blocked"])).again == []
 
 
-@pytest.mark.parametrize(("host", "seconds", "found"), [("w1", 600, True), ("w1", 20, False), ("m1", 20, False)])
-def test_a_node_outside_the_gossip_is_named_unless_an_engine_has_just_started(
-    host: str, seconds: int, found: bool
+@pytest.mark.parametrize(("host", "seconds", "is_new"), [("w1", 600, False), ("w1", 20, True), ("m1", 20, True)])
+def test_a_node_outside_the_gossip_is_named_even_if_an_engine_has_just_started(
+    host: str, seconds: int, is_new: bool
 ) -> None:
     infos = with_worker()
     for name, peers in (("m1", [M1, M2, M3]), ("w1", [W1])):
         ingress = {"id": "i", "name": "ingress", "ingress": True, "encrypted": False, "peers": peers}
         infos[name]["overlay"] = {"checked_at": NOW, "networks": [ingress]}
     infos[host]["ports"]["gossip_seconds"] = seconds
-    assert named(judge(infos)) == [("gossip_peer_missing", "warning", "w1")] * found
+    assert named(judge(infos)) == [("gossip_peer_missing", "warning", "w1")]
+    (finding,) = judge(infos)["swarms"][0]["findings"]
+    assert ("not have formed yet" in finding["remedy"], "state=restarted" in finding["remedy"]) == (is_new, not is_new)
 
 
 @pytest.mark.parametrize(("peers", "found"), [([M1, M2, M3], True), ([M1, M2, M3, "10.1.1.1"], False)])

@@ -19,6 +19,8 @@ _BUSY = {
     PARKED: "it is parked",
     RESTORING: "a run of restore_data or move_data has not finished",
 }
+#: Stands for the node of a slot whose task Swarm leaves down. Only scaling to 0 frees such a slot.
+ABANDONED = ""
 
 
 def can_move_alone(occupied: t.Mapping[int, str], wanted: t.Mapping[int, str]) -> bool:
@@ -27,6 +29,8 @@ def can_move_alone(occupied: t.Mapping[int, str], wanted: t.Mapping[int, str]) -
     Swarm has no placement per slot. So the tasks that move must be on nodes that can be excluded, and a limit of replicas
     per node must leave room on their target only.
     """
+    if ABANDONED in occupied.values():
+        return False
     moving = [slot for slot in wanted if occupied.get(slot) != wanted[slot]]
     targets, counts = {wanted[slot] for slot in moving}, collections.Counter(wanted.values())
     if len(targets) > 1 or any(occupied.get(slot) in counts for slot in moving):

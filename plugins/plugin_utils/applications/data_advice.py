@@ -13,6 +13,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import JOB
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, TaskData, data_label
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import evicted_services
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import is_pin
@@ -26,6 +27,22 @@ _LABEL = re.compile(r"\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*", re.IGNORECASE)
 
 def send_back_command(service: str) -> str:
     return f"{BRING_NODES_BACK} -e {shlex.quote(f'bring_nodes_back_send_back={service}')}"
+
+
+def start_advice(seen: Observation, service_id: str) -> str:
+    """How to start a service that Swarm leaves down, as the end of a sentence."""
+    name = seen.specs[service_id]["Name"]
+    force = f"--force {shlex.quote(name)}"
+    data = DataService.of(seen, service_id)
+    if data is None or not data.exists:
+        return f"start it: docker service update {force}"
+    if data.only_home:
+        return f"start it on its data: docker service update {data.pin_option()} {force}"
+    if data.is_located and seen.abandoned(service_id):
+        return f"restart all its tasks, each on its data: {send_back_command(name)}"
+    if len(data.homes) > 1:
+        return f"label it with {JOB}=false, and run quorate.swarm.health on all nodes for the command that starts it"
+    return f"find the node with its data, and start it there: docker service update --constraint-add node.id==NODE_ID {force}"
 
 
 def accept_command(seen: Observation, task: TaskData) -> str:
@@ -85,10 +102,19 @@ class DataService:
         return sorted({task.home for task in self.tasks if task.home})
 
     @property
+    def exists(self) -> bool:
+        """Whether any node has data of it."""
+        return any(task.home or task.candidates for task in self.tasks)
+
+    @property
+    def is_located(self) -> bool:
+        """Whether each task is certain to have all its data on one node."""
+        return all(task.home and task.is_certain and not task.stays_behind for task in self.tasks)
+
+    @property
     def only_home(self) -> str:
         """The node to which the whole service can be pinned; empty if there is none, or if that is in doubt."""
-        is_known = all(task.home and task.is_certain and not task.stays_behind for task in self.tasks)
-        return self.homes[0] if is_known and len(self.homes) == 1 else ""
+        return self.homes[0] if self.is_located and len(self.homes) == 1 else ""
 
     @property
     def constraints(self) -> list[str]:

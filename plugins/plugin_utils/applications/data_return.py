@@ -12,7 +12,11 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.results.send_back import SendBackResult
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import recorded_slots
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.sending_back import can_move_alone, why_unmovable
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.sending_back import (
+    ABANDONED,
+    can_move_alone,
+    why_unmovable,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import DataService, node_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -59,10 +63,13 @@ def plan_send_back(seen: Observation, names: t.Iterable[str]) -> SendBackPlan:
 def _add_service(plan: SendBackPlan, service: DataService) -> None:
     seen, recorded = service.seen, recorded_slots(service.spec)
     left = [task for task in service.tasks if task.status is Status.LEFT]
-    if not left and not recorded:
+    abandoned_slots = {task.slot for task in seen.abandoned(service.tasks[0].service_id)}
+    abandoned = [task for task in service.tasks if task.slot in abandoned_slots]
+    if not (left or abandoned or recorded):
         plan.lines.append(f"No task of {service.name} has left its data")
         return
     occupied = {task.slot: task.node for task in service.tasks if task.node}
+    occupied.update(dict.fromkeys(abandoned_slots, ABANDONED))
     wanted = recorded or {task.slot: task.home or task.node for task in service.tasks if task.home or task.node}
     if cause := _obstacle(service, occupied, wanted):
         plan.refused.append(f"Could not send {service.name} back. {cause}")
@@ -76,7 +83,9 @@ def _add_service(plan: SendBackPlan, service: DataService) -> None:
         node, data = node_name(seen, task.node), ", ".join(map(str, task.data))
         plan.lines.append(f"Will stop {task.name} on {node}, and start it on {node_name(seen, task.home)} ({data})")
         plan.left_behind.append(f"What {task.name} wrote on {node} is still there, in its copy of {data}")
-    if not can_move_alone(occupied, wanted) and len(left) < len(occupied):
+    for task in abandoned:
+        plan.lines.append(f"Will start {task.name} on {node_name(seen, wanted[task.slot])}, which has its data")
+    if not can_move_alone(occupied, wanted) and len(left) + len(abandoned) < len(occupied):
         plan.lines.append(f"The other tasks of {service.name} will restart too, because Swarm cannot move single slots")
     if constraints is not None:
         wrong = " and ".join(map(shlex.quote, service.unmet(service.homes[0])))
@@ -88,7 +97,7 @@ def _add_service(plan: SendBackPlan, service: DataService) -> None:
 
 def _obstacle(service: DataService, occupied: t.Mapping[int, str], wanted: t.Mapping[int, str]) -> str:
     for task in service.tasks:
-        if task.status is Status.LEFT and task.stays_behind:
+        if (task.status is Status.LEFT or occupied.get(task.slot) == ABANDONED) and task.stays_behind:
             return f"The data of {task.name} is on several nodes: copy it to one of them"
     if cause := why_unmovable(service.spec, occupied, wanted):
         return f"Its tasks cannot be moved, because {cause}"

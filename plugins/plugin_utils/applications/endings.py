@@ -34,7 +34,8 @@ class Endings:
             completed = [task for task in self._ended(service_id) if task.state == "complete" and task.id in current]
             if not all(self._has_kept_running(task.node_id) for task in completed):
                 name, message = spec["Name"], f"{tasks.ENDED_CLEANLY}. It may have been stopped with its engine"
-                yield Problem(tasks.BELOW_REPLICAS, name, message, tasks.job_or_server_advice(name), service=name)
+                remedy = tasks.job_or_server_advice(self.now, service_id)
+                yield Problem(tasks.BELOW_REPLICAS, name, message, remedy, service=name)
 
     def has_crashed_again(self, service_id: str) -> bool:
         """Whether the first inspection merely saw a service between two of its crashes."""

@@ -9,8 +9,10 @@ import dataclasses
 import functools
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import abandoned_tasks
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import may_run
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_service
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ApplicationsInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import TaskData, locate_data
@@ -84,6 +86,21 @@ class Observation:
         for task in locate_data(workloads, hosts):
             found.setdefault(task.service_id, []).append(task)
         return found
+
+    def eligible_nodes(self, spec: Json) -> set[str]:
+        """The IDs of the nodes that may run the tasks of a service now."""
+        return {place.node.id for place in self.workloads.places if may_run(place, spec["TaskTemplate"])}
+
+    def abandoned(self, service_id: str) -> list[Task]:
+        """The ended tasks of a server that should have a successor, and get none because of its restart policy."""
+        spec = self.specs.get(service_id)
+        if spec is None or service_id in self.workloads.jobs:
+            return []
+        ended = abandoned_tasks(spec, self.histories[service_id])
+        if not ended or "Replicated" in spec["Mode"]:
+            return ended
+        eligible = self.eligible_nodes(spec)
+        return [task for task in ended if task.node_id in eligible]
 
     def info_of(self, node: Node) -> HostInfo | None:
         """Return what a node's host reported, or None if it is not in the play."""

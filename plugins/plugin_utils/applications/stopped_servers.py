@@ -14,7 +14,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import unreplaced_tasks
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task, replicas_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import is_active, may_run
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import is_active
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import Purpose, purpose_of, restart_condition
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_position
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
@@ -51,9 +51,9 @@ class StoppedServers:
             spec = self.seen.specs.get(service.id)
             if spec is None or service.name not in self.names:
                 continue
-            remedy = tasks.job_or_server_advice(service.name)
             if self._ended(service.id):
                 message = "a task has exited, and its restart policy starts no other"
+                remedy = tasks.job_or_server_advice(self.seen, service.id)
             elif (service.running or 0) < (service.desired or 0):
                 message = f"{service.running or 0} of {service.desired} tasks are running"
                 remedy = f"Run docker service ps --no-trunc {service.name}"
@@ -93,10 +93,7 @@ class StoppedServers:
         ended = unreplaced_tasks(spec, self.seen.histories[service_id])
         if "Replicated" in spec["Mode"]:
             return ended if replicas_of(spec) else []
-        return [task for task in ended if task.node_id in self._eligible(spec)]
-
-    def _eligible(self, spec: Json) -> set[str]:
-        return {place.node.id for place in self.seen.workloads.places if may_run(place, spec["TaskTemplate"])}
+        return [task for task in ended if task.node_id in self.seen.eligible_nodes(spec)]
 
     def _restart(self, service_id: str, spec: Json) -> Restart | None:
         ended = self._ended(service_id)
@@ -108,6 +105,6 @@ class StoppedServers:
         last = ended[0]
         located = [task.as_server or task for task in self.seen.task_data.get(service_id, ())]
         is_at_home = all(task.home in ("", last.node_id) for task in located)
-        if replicas_of(spec) == 1 and is_at_home and last.node_id in self._eligible(spec):
+        if replicas_of(spec) == 1 and is_at_home and last.node_id in self.seen.eligible_nodes(spec):
             return Restart(service_id, last.node_id, last.slot)
         return None

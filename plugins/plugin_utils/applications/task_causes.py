@@ -11,8 +11,9 @@ import re
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import restart_policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import restart_condition, restart_policy
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import POOL_OVERLAPS, TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
@@ -23,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import (
     BRING_NODES_BACK,
     DataService,
+    start_advice,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_remedies import restart_engine
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
@@ -33,7 +35,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_re
     FULL_NETWORK,
     LIST_TASKS,
     MISSING_IMAGE,
-    NO_ATTEMPTS_LEFT,
     OVERLAP,
     OVERLOOKED,
     STILL_STARTING,
@@ -104,11 +105,13 @@ def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None)
     if HOLD in labels and problem and problem.state == "pending":
         return f"An operation holds the service on its node. If it was interrupted, run: {BRING_NODES_BACK}"
     problem = problem or TaskProblem(service.id, state="", error="", tasks=0, node_ids=[], seconds=0)
-    remedies = [_choose(seen, service, problem)]
-    if _has_no_attempts_left(seen, service):
-        remedies.append(NO_ATTEMPTS_LEFT)
+    remedies = [_fill_in(_choose(seen, service, problem), seen, service, problem)]
+    if seen.abandoned(service.id):
+        remedies.append(
+            f"{_why_abandoned(seen.specs[service.id])}. Once the cause is gone, {start_advice(seen, service.id)}"
+        )
     hint = _hidden_images(seen, _hosts(seen, problem)) if re.search(MISSING_IMAGE, problem.error) else ""
-    return hint + ". ".join(_fill_in(each, seen, service, problem) for each in remedies)
+    return hint + ". ".join(remedies)
 
 
 def _fill_in(chosen: Remedy, seen: Observation, service: ServiceInfo, problem: TaskProblem) -> str:
@@ -145,12 +148,11 @@ def _restart(seen: Observation, hosts: t.Sequence[str]) -> str:
     return restart_engine(seen, hosts[0]) if hosts else "Then restart the engine"
 
 
-def _has_no_attempts_left(seen: Observation, service: ServiceInfo) -> bool:
-    """Whether a server lacks a task that only the limit of its restart policy keeps Swarm from replacing."""
-    spec, workloads = seen.specs.get(service.id), seen.workloads
-    if not spec or service.id in workloads.jobs or not restart_policy(spec).get("MaxAttempts"):
-        return False
-    return len(workloads.active_tasks[service.id]) < (service.desired or 1)
+def _why_abandoned(spec: Json) -> str:
+    condition = restart_condition(spec)
+    if condition != "none" and restart_policy(spec).get("MaxAttempts"):
+        return "Swarm has used up restart_policy.max_attempts, and does not try again"
+    return f"Its restart condition is {condition}, so Swarm does not try again"
 
 
 def _waits_for_old_task(service: ServiceInfo, problem: TaskProblem) -> bool:
@@ -212,8 +214,8 @@ def _choose(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> Re
 
 def _without_update(text: str, data: DataService) -> str:
     """Drop the command from a remedy where no pin can keep the replaced tasks with their data."""
-    if not data.homes and not any(task.candidates for task in data.tasks):
-        return text  # no node has any data yet
+    if not data.exists:
+        return text
     advice = text.rpartition(": ")[0].removesuffix(", then")
     return f"{advice}. An update may start its tasks on nodes without their data, so pin each to its node first"
 

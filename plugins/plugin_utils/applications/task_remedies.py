@@ -161,10 +161,6 @@ STOP_FIRST = Remedy(
     "The update order is start-first, so the new task waits for what the old one holds. Change the order, also in the "
     "stack file. That interrupts each task: {update} --update-order stop-first --force {service}"
 )
-NO_ATTEMPTS_LEFT = Remedy(
-    "Swarm has used up restart_policy.max_attempts, and does not try again. Once the cause is gone, start the service: "
-    "{update} --force {service}"
-)
 
 
 def for_message(error: str) -> Remedy | None:

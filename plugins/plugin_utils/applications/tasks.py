@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import task_causes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import start_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 
@@ -81,11 +82,11 @@ def on_probation(seen: Observation) -> list[Task]:
     return [task for task in seen.history if task.id in new]
 
 
-def job_or_server_advice(name: str) -> str:
+def job_or_server_advice(seen: Observation, service_id: str) -> str:
     """The remedy for a service whose task has exited with status 0, and is not restarted."""
-    quoted = shlex.quote(name)
+    quoted = shlex.quote(seen.specs[service_id]["Name"])
     return (
-        f"If it is a server, check that it is pinned to any local data, and start it: docker service update --force {quoted}. "
+        f"If it is a server, {start_advice(seen, service_id)}. "
         f"If it is a job, say so: docker service update --detach --label-add {JOB}=true {quoted}"
     )
 
@@ -108,8 +109,9 @@ def _missing_count(seen: Observation, service: ServiceInfo, running: int, *, has
         return missing
     spec, history = seen.specs[service.id], seen.histories[service.id]
     activity = activity_of(spec, history)
+    if uncounted := _uncounted(seen, service):
+        return missing + uncounted
     if service.mode == "global" and not service.desired:
-        # Swarm no longer counts a global task that it will not restart.
         return int(activity is Activity.FAILING)
     is_starting = activity is Activity.NEVER_STARTED and not has_cause
     if (activity is Activity.RUNNING or is_starting) and runs_to_completion(spec, history):
@@ -117,18 +119,26 @@ def _missing_count(seen: Observation, service: ServiceInfo, running: int, *, has
     return max(0, missing - idle_count(spec, history))
 
 
+def _uncounted(seen: Observation, service: ServiceInfo) -> int:
+    """The number of global tasks that Swarm no longer counts as desired, because it will not restart them."""
+    return len(seen.abandoned(service.id)) if service.mode == "global" else 0
+
+
 def _below_replicas(
     seen: Observation, service: ServiceInfo, running: int, missing: int, causes: list[TaskProblem]
 ) -> Problem:
-    message = f"{running} of {service.desired or missing} tasks are running"
+    desired = (service.desired or 0) + _uncounted(seen, service)
+    message = f"{running} of {desired or missing} tasks are running"
     remedy = task_causes.remedy(seen, service, next(iter(causes), None))
     if causes:
         message += f"; {task_causes.describe(seen, causes)}"
-    elif any(history[0].state == "complete" for history in by_position(seen.histories[service.id])):
+    elif service.id in seen.specs and any(
+        history[0].state == "complete" for history in by_position(seen.histories[service.id])
+    ):
         message += f"; {ENDED_CLEANLY}"
         remedy = (
             "A server also exits like this when its health check fails or its engine stops, so it needs the restart "
-            f"condition any. {job_or_server_advice(service.name)}"
+            f"condition any. {job_or_server_advice(seen, service.id)}"
         )
     return Problem(
         BELOW_REPLICAS,

@@ -24,8 +24,10 @@ from pathlib import Path
 
 from ...address import host_of
 from ...argspec import VOLUMES
+from ...engine.activity import abandoned_tasks
 from ...engine.host_storage import HOST_STORAGE, HostStorage
-from ...engine.model import version_tuple
+from ...engine.model import Task, version_tuple
+from ...engine.running_tasks import by_service
 from ...engine.storage import Policy, bind_paths
 from ...engine.survey import DECISIVE
 from ...errors import DaemonFailed, Refused, SwarmError
@@ -108,6 +110,11 @@ def incomplete_services(stored: StoredWorkloads) -> list[str]:
     wanted = [task for task in map(api_task, stored.tasks.values()) if task["DesiredState"] in ("ready", "running")]
     running = {task["ServiceID"] for task in wanted if task["Status"]["State"] == "running"}
     waiting = {task["ServiceID"] for task in wanted if task["Status"]["State"] != "running"}
+    histories = by_service(Task.from_api(api_task(task)) for task in stored.tasks.values())
+    for key, service in stored.services.items():
+        spec = api_service(service)["Spec"]
+        if "Global" in spec["Mode"] and abandoned_tasks(spec, histories[key]):
+            waiting.add(key)
     incomplete = (service for key, service in stored.services.items() if key in waiting or key not in running)
     return sorted(api_service(service)["Spec"]["Name"] for service in incomplete)
 

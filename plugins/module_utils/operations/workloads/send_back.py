@@ -13,7 +13,7 @@ import functools
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import Activity, activity_of, runs_to_completion
+from ...engine.activity import Activity, abandoned_tasks, activity_of, resting_tasks, runs_to_completion
 from ...engine.client import Engine
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, UpdateFailed
 from ...module import Host
@@ -25,7 +25,7 @@ from ...workloads.node_rules import changed_spec
 from ...workloads.overrides.placing_label import confined, recorded_slots
 from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec
 from ...workloads.overrides.spec_edits import with_constraints
-from ...workloads.sending_back import can_move_alone, why_unmovable
+from ...workloads.sending_back import ABANDONED, can_move_alone, why_unmovable
 from .placer import Placer, occupied_slots, resume_nodes, write_spec
 
 
@@ -49,6 +49,7 @@ class _ServiceReturn:
             final = with_constraints(final, request["constraints"])
         history = engine.tasks(service_id=service["ID"])
         occupied = occupied_slots(final, history)
+        occupied.update((task.slot, ABANDONED) for task in abandoned_tasks(spec, history))
         wanted = {task["slot"]: task["node"] for task in request["tasks"]}
         unknown = set(wanted.values()).difference(node.id for node in engine.nodes())
         cause = f"the swarm has no node {min(unknown)}" if unknown else why_unmovable(spec, occupied, wanted)
@@ -120,6 +121,7 @@ def _wait_until_running(engine: Engine, move: _ServiceReturn, timeout: float) ->
         running = {task.slot for task in back if (task.state, task.desired) == ("running", "running")}
         if runs_to_completion(move.final, tasks):
             running.update(task.slot for task in back if task.state == "complete")
+        running.update(task.slot for task in resting_tasks(move.final, tasks) if task in back)
         errors = {task.slot: task.error for task in tasks if task.error}
         return [f"task {slot}: {errors.get(slot, 'not running')}" for slot in sorted(move.wanted.keys() - running)]
 

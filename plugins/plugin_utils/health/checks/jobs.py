@@ -50,12 +50,17 @@ def check_unclear_jobs(seen: Observation) -> Findings:
         last_tasks = (history[0] for history in by_position(seen.histories[service["ID"]]))
         long_runs = {task.id for task in last_tasks if lifetime(task) >= _LONG_RUN}
         if any(users[each] == 1 for each in data_of[service["ID"]]):
-            yield _doubt(name, "warning", "It has data of its own, so it may be a server that is down")
+            yield _doubt(seen, service["ID"], "warning", "It has data of its own, so it may be a server that is down")
         elif long_runs & truly_timed:
-            yield _doubt(name, "warning", "It had run for a long time, so it may be a server that is down")
+            yield _doubt(
+                seen, service["ID"], "warning", "It had run for a long time, so it may be a server that is down"
+            )
         elif long_runs:
-            yield _doubt(name, "info", "It counts as a finished job")
+            yield _doubt(seen, service["ID"], "info", "It counts as a finished job")
 
 
-def _doubt(name: str, severity: str, reason: str) -> Finding:
-    return Finding(_UNCLEAR, severity, f"{ENDED_CLEANLY}. {reason}", name, remedy=job_or_server_advice(name))
+def _doubt(seen: Observation, service_id: str, severity: str, reason: str) -> Finding:
+    name = seen.specs[service_id]["Name"]
+    return Finding(
+        _UNCLEAR, severity, f"{ENDED_CLEANLY}. {reason}", name, remedy=job_or_server_advice(seen, service_id)
+    )

@@ -29,7 +29,9 @@ def check_stuck_tasks(context: Context) -> Findings:
         if problem.seconds >= _STUCK_SECONDS:
             stuck[problem.service_id].append(problem)
     for service in context.swarm.view.facts.services or ():
-        if service.id in stuck and (service.is_job or (service.running or 0) >= (service.desired or 0)):
+        if service.id not in stuck or context.abandoned(service.id):
+            continue
+        if service.is_job or (service.running or 0) >= (service.desired or 0):
             causes = task_causes.describe(context, stuck[service.id])
             what = f"the {'job' if service.is_job else 'update'} cannot finish: {causes}"
             remedy = task_causes.remedy(context, service, stuck[service.id][0])

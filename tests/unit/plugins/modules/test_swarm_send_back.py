@@ -108,3 +108,15 @@ def test_a_service_that_does_not_start_stays_with_its_data_and_the_others_return
 def test_refusals_change_nothing(scheduler, send, service, nodes):
     scheduler.add(service, "m1")
     assert send(db=nodes)["error"] == "refused" and not scheduler.api.asked("POST")
+
+
+@pytest.mark.parametrize("policy", [{"Condition": "none"}, {"Condition": "any", "MaxAttempts": 1}])
+def test_a_task_that_swarm_leaves_down_is_started_on_its_node(scheduler, send, policy):
+    service = api_service("db", replicas=2)
+    service["Spec"]["TaskTemplate"]["RestartPolicy"] = policy
+    db = scheduler.add(service, "w2", "w1")
+    spec = copy.deepcopy(db["Spec"])
+    scheduler.swarm.tasks[0].update(Status={"State": "failed"}, DesiredState="shutdown")
+    assert send(db=["w2", "w1"])["services"] == ["db"]
+    running = {task["Slot"]: task["NodeID"] for task in scheduler.swarm.tasks if task["Status"]["State"] == "running"}
+    assert (running, db["Spec"]) == ({1: "id-w2", 2: "id-w1"}, spec)

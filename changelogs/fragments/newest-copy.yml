@@ -18,6 +18,8 @@ bugfixes:
   - backup_data, health - notice the loss of the only volume of a service that has been scaled to 0 since before its
     first backup.
   - restore - start a service with several replicas and local data that is pinned to the ID of a replaced worker.
+  - backup_data - a node no longer fails with ``invalid data returned`` when it reads an index file that another node is
+    still uploading to the controller's directory.
 minor_changes:
   - backup_data - if a volume loses half of its bytes or files, retention keeps the copy from before for
     ``backup_data_kept_copy_days``. The new copy is no longer suspect. The statistic has ``kept``.

@@ -40,6 +40,10 @@ _WRONG_PACK = re.compile(r"pack ID does not match|unexpected pack id", re.IGNORE
 _UNLISTED_PACK = re.compile(r"pack ([0-9a-f]{64}): does not exist")
 _RESIZED_PACK = re.compile(r"pack ([0-9a-f]{64}): unexpected file size")
 _UNINDEXED_CONTENT = re.compile(r"(?:blob|id) ([0-9a-f]{8,64}) not found in (?:index|repository)")
+#: The error with which restic ends if an index file does not match its name: that of 0.14, and that of later versions.
+_REJECTED_INDEX = re.compile(
+    r"Fatal: load <index/\w+>: invalid data returned|\((<|\\u003c)index/\S+\): invalid data returned\W*\Z"
+)
 #: How the system and rclone (lib/file/preallocate.go) report a full disk.
 NO_SPACE = re.compile(r"no space left on device|disk quota exceeded|too big for remaining disk space", re.IGNORECASE)
 #: The words of strerror(3) and of the docker command for trouble that a command would meet with any copy.
@@ -55,6 +59,11 @@ _NOT_RUN = (125, 126, 127, 137)
 def says_no_repository(status: int, messages: str) -> bool:
     """Whether restic has ended because the storage answered that it has no repository."""
     return status == _NO_REPOSITORY_STATUS or bool(_NO_CONFIG.search(messages))
+
+
+def rejects_index(messages: str) -> bool:
+    """Whether restic has ended while it loaded the index. It has then neither read its input nor changed anything."""
+    return bool(_REJECTED_INDEX.search(messages))
 
 
 def shows_damage(error: SwarmError) -> bool:

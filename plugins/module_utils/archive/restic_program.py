@@ -19,6 +19,7 @@ import re
 import signal
 import subprocess
 import tempfile
+import time
 import typing as t
 from pathlib import Path
 
@@ -28,7 +29,7 @@ from ..host.files import sha256_of
 from ..host.time_limit import Observer, TimeLimit
 from ..parsing.destinations import parse_repository, without_credentials
 from ..wait import wait_for
-from .proof import says_no_repository
+from .proof import rejects_index, says_no_repository
 from .restic_cache import drop_rejected_files
 from .vanished_files import only_vanished
 
@@ -40,6 +41,10 @@ UNLOCK = ("unlock",)
 RCLONE_NOT_FOUND = 3
 #: Seconds to wait while another restic holds the lock. Several swarms may be stored at the same time.
 _LOCK_WAIT = 300
+#: Seconds before each further attempt at an index that restic has rejected.
+_INDEX_PAUSES = (1, 4)
+#: The commands that a node runs while other nodes upload.
+_BESIDE_UPLOADS = ("backup", "diff", "dump", "ls", "restore")
 #: The exit status of restic backup when it has stored a snapshot without some files.
 INCOMPLETE = 3
 #: Snapshot IDs for one command: 130 kB, which is half of the smallest limit for arguments (macOS).
@@ -312,7 +317,22 @@ class ResticProgram:
         output: t.IO[bytes] | None = None,
         source: t.IO[bytes] | None = None,
     ) -> str:
-        """Run restic with `source` as its input. Raises RepositoryInUse instead of waiting."""
+        """Run restic with `source` as its input. Raises RepositoryInUse instead of waiting.
+
+        rclone's server writes files in place, so an index file of another node may be incomplete for a moment.
+        """
+        for pause in _INDEX_PAUSES if command[0] in _BESIDE_UPLOADS else ():
+            try:
+                return self._execute(command, directory, output, source)
+            except ResticFailed as error:
+                if not rejects_index(error.messages):
+                    raise
+            time.sleep(pause)
+        return self._execute(command, directory, output, source)
+
+    def _execute(
+        self, command: t.Sequence[str], directory: Path | None, output: t.IO[bytes] | None, source: t.IO[bytes] | None
+    ) -> str:
         with tempfile.TemporaryFile() as errors, self._start(command, source, errors, directory) as process:
             # restic removes its lock on SIGINT.
             with TimeLimit(process, self._timeout, self._stall, self._observe) as limit:

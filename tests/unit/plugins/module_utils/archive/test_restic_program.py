@@ -5,14 +5,17 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import shutil
 import subprocess
+import types
 from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic_program
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
     FilesVanished,
     ResticProgram,
@@ -150,3 +153,28 @@ def test_only_snapshots_that_could_not_be_removed_suggest_append_only_storage(tm
     with pytest.raises(CopyFailed) as raised:
         failing_restic(tmp_path, status, "failed to remove one or more snapshots").forget(["a" * 64])
     assert ("append-only" in raised.value.remedy) == (status == 3)
+
+
+@pytest.mark.parametrize(("written", "is_finished_later"), [(0, True), (100, True), (100, False)])
+def test_a_backup_waits_for_an_index_that_another_node_is_writing(
+    restic, tmp_path, monkeypatch, written, is_finished_later
+):
+    index = min((tmp_path / "repository/index").iterdir())
+    content = index.read_bytes()
+    index.unlink()
+    index.write_bytes(content[:written])
+
+    def sleep(seconds):
+        if is_finished_later:
+            index.write_bytes(content)
+
+    monkeypatch.setattr(restic_program, "time", types.SimpleNamespace(sleep=sleep), raising=False)
+    with subprocess.Popen(["echo", "every row"], stdout=subprocess.PIPE) as dump:
+        store = functools.partial(restic.run_once, ["backup", "--json", "--stdin", "--tag=new"], source=dump.stdout)
+        if is_finished_later:
+            store()
+            (snapshot,) = restic.snapshots("--tag=new")
+            assert restic.read(["dump", snapshot["id"], "/stdin"]) == b"every row\n"
+        else:
+            with pytest.raises(CopyFailed, match="invalid data returned"):
+                store()

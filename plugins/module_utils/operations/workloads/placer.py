@@ -169,13 +169,17 @@ class Placer:
                 resume_nodes(self._engine)
 
     def _clear_old_tasks(self) -> list[str]:
-        """List the tasks that remain after scaling to 0. Ended tasks keep their slots until the next update, so write one."""
+        """List the tasks that remain after scaling to 0. Ended tasks keep their slots until the next update, so write one.
+
+        A task that its restart policy does not replace even keeps its slot until Swarm has deleted it.
+        """
         left = [
             task for task in self._tasks() if task.node_id in self._nodes and self._nodes[task.node_id].state == "ready"
         ]
         if left and all(task.state in ("complete", "shutdown", "failed", "rejected") for task in left):
-            left = [task for task in left if task.desired != "remove"]
-            self._write({})
+            left = [task for task in left if task.desired != "remove" or not is_restarted(self._spec, task.state)]
+            if {task.desired for task in left} != {"remove"}:  # each write would postpone their deletion
+                self._write({})
         return [f"task {task.slot} is {task.state}" for task in left]
 
     def _tasks(self) -> list[Task]:

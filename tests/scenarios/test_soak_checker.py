@@ -23,7 +23,7 @@ from soak.excuses import Circumstances  # noqa: E402
 from soak.problems import ALTERED, CUT, DOWN, LEFT, LOST, Problem, task_problems  # noqa: E402
 from soak.promises import Run, Violation  # noqa: E402
 from soak.records import Copy, JobRun, Ledger, Record, copies_in  # noqa: E402
-from soak.services import Intent, Kind, Mount, Service  # noqa: E402
+from soak.services import Intent, Kind, Mount, Restart, Service  # noqa: E402
 from soak.state import Machine, State, Swarm, Task  # noqa: E402
 
 pytestmark = pytest.mark.essential
@@ -134,6 +134,24 @@ def test_an_old_problem_counts_only_if_the_run_was_asked_to_solve_it() -> None:
     assert numbers(promises.applications_work(run, replace(ORDINARY, before=[MOVED]), [MOVED], ["shop_db"])) == [2]
 
 
+@pytest.mark.parametrize(
+    ("playbook", "condition", "was_down", "option", "expected"),
+    [
+        ("unlock", "none", True, "--force", []),
+        ("unlock", "none", True, "--detach", [2]),
+        ("unlock", "none", False, "--force", [2]),
+        ("unlock", "any", True, "--force", [2]),
+        ("restore", "none", True, "--force", [2]),
+    ],
+)
+def test_a_server_that_swarm_leaves_down_needs_its_start_command(playbook, condition, was_down, option, expected):
+    down = replace(MOVED, kind=DOWN)
+    services = {"shop_db": replace(DATABASE, restart=Restart(condition))}
+    found = replace(ORDINARY, services=services, before=[down] * was_down)
+    run = Run(playbook, 0, f"WARNING shop_db: docker service update {option} shop_db")
+    assert numbers(promises.applications_work(run, found, [down], ["shop_db"])) == expected
+
+
 def test_a_closed_port_must_be_named() -> None:
     before = swarm_with(EndpointSpec={"Ports": [{"PublishedPort": 8080}]})
     after = with_manager(before, engine="restarted")
@@ -149,7 +167,8 @@ def test_health_must_fail_and_name_the_problem(problem: Problem) -> None:
     def judged(status: int, output: str) -> list[int]:
         return numbers(promises.health_tells(Run("health", status, output), [problem], [problem], state))
 
-    assert judged(0, "WARNING shop_db w1") == [3]
+    assert judged(0, "WARNING shop_db w1") == ([] if problem.kind == CUT else [3])
+    assert judged(0, "") == [3]
     assert judged(2, "ERROR something else") == [3]
     assert judged(2, "ERROR shop_db w1") == []
 

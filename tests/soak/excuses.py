@@ -38,6 +38,13 @@ class Circumstances:
             return name not in self.active
         return not self.services[name].eligible(self.active) or (name in self.cut_off and name not in self.repaired)
 
+    def was_left_down(self, problem: Problem) -> bool:
+        """Whether the run found a task down that its restart policy may leave so, and was not to restore or start it."""
+        service = self.services[problem.service]
+        may_give_up = service.restart and (service.restart.condition == "none" or service.restart.max_attempts)
+        was_down = any((old.kind, old.subject) == (DOWN, problem.subject) for old in self.before)
+        return bool(problem.kind == DOWN and may_give_up and was_down and problem.service not in self.repaired)
+
     def is_unavoidable(self, problem: Problem) -> bool:
         if problem.kind == DOWN:
             return self.must_wait(problem.service)

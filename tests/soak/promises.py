@@ -23,6 +23,8 @@ _CRASH = re.compile(
 )
 _SECRET = re.compile(r"SWMKEY-1-\S{43}|SWMTKN-1-\S{50}|kept-from-everybody")
 _HOME = "quorate.swarm.home."
+#: These playbooks respect a restart policy that has left a server down.
+_AFTER_OUTAGE = ("unlock", "bring_nodes_back")
 #: Labels of the collection that are meant to stay.
 _LASTING = ("quorate.swarm.backup", "quorate.swarm.data.", _HOME, "quorate.swarm.maintained")
 
@@ -68,6 +70,11 @@ class Run:
     def complains_of(self, *names: str) -> bool:
         """Whether one complaint has all these names."""
         return any(all(_mentions(line, name) for name in names) for line in self.complaints)
+
+    def starts(self, service: str) -> bool:
+        """Whether it prints a command that starts a service."""
+        is_forced = any("--force" in command for command in remedies(self, [service]))
+        return is_forced or service in services_to_send_back(self)
 
     def names(self, problem: Problem) -> bool:
         if problem.kind == CUT:
@@ -117,6 +124,8 @@ def applications_work(
     for problem in after:
         if run.status != 0 or (problem.subject in known and problem.service not in asked):
             continue
+        if run.playbook in _AFTER_OUTAGE and circumstances.was_left_down(problem) and run.starts(problem.service):
+            continue
         if not circumstances.is_unavoidable(problem):
             yield Violation(2, f"exit 0, but {problem.message}, and that was avoidable")
         elif circumstances.services[problem.service].runs and not run.names(problem):
@@ -145,7 +154,7 @@ def health_tells(
         is_covered = {DOWN: not runs, LEFT: runs, LOST: problem.service in backed_up, CUT: True, ALTERED: False}
         if not is_covered[problem.kind] or (problem.kind, problem.subject) not in lasting:
             continue
-        if run.status == 0:
+        if run.status == 0 and problem.kind != CUT:
             yield Violation(3, f"exit 0, but {problem.message}")
         elif not run.names(problem):
             yield Violation(3, f"it does not say that {problem.message}")

@@ -309,6 +309,10 @@ workloads:
         - One of V(running), V(resting), V(finished), V(stopped), V(never started) and V(failing).
       type: dict
       version_added: 1.2.0
+    abandoned:
+      description: By the ID of a server, the IDs of the nodes with an ended task that its restart policy leaves down.
+      type: dict
+      version_added: 1.3.0
     anchors:
       description: By the ID of a finished job, the IDs of the nodes whose removal makes Swarm run it again.
       type: dict

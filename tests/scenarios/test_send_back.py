@@ -140,3 +140,47 @@ def test_networks_that_a_node_cannot_create(scene: Scene) -> None:
     remedy = found["service_below_replicas", "vxlan"]["remedy"]
     scene.playbook(scene.lab, ad_hoc_plays(remedy))
     scene.wait_for("vxlan", scene.w1)
+
+
+def test_servers_that_swarm_leaves_down_after_a_power_failure_start_by_their_remedies(
+    lab_factory: LabFactory, playbook: RunPlaybook
+) -> None:
+    scene = Scene(lab_factory(managers=1, workers=1, autolock=True), playbook)
+    hosts = (scene.m1, scene.w1)
+    create = "docker service create -qd --no-resolve-image --stop-grace-period 0s"
+    shapes = {
+        "single": "--mount src=single,dst=/data --constraint node.role==worker",
+        "shards": "--mount 'src=shard{{.Task.Slot}},dst=/data' --replicas 2 --replicas-max-per-node 1",
+        "agent": "--mode global",
+    }
+    for name, options in shapes.items():
+        scene.m1.run(
+            f"{create} --name {name} --restart-condition none {options} busybox:latest "
+            "sh -c 'echo started >>/data/table; sync; sleep 1d'"
+        )
+    scene.m1.run(f"{create} --name nightly --restart-delay 24h --constraint node.role==worker busybox:latest true")
+
+    def running() -> set[tuple[str, str]]:
+        listed = {host.name: host.docker("ps", "--format", "{{.Names}}").split() for host in hosts}
+        return {(host, name.rpartition(".")[0]) for host in listed for name in listed[host] if "nightly" not in name}
+
+    wait_until(lambda: len(running()) == 5, timeout=90, what="all servers")
+    wait_until(lambda: scene.w1.docker("ps", "-q", "-f", "status=created"), timeout=60, what="the job's rest")
+    before = running()
+    scene.m1.run("docker service update -d --constraint-rm node.role==worker single")
+    wait_until(lambda: "Complete" in scene.m1.docker("service", "ps", "nightly"), timeout=60, what="the job's run")
+    in_parallel(Host.kill, hosts)
+    in_parallel(Host.start, hosts)
+    scene.play("unlock")
+    wait_until(
+        lambda: all(task["Status"]["State"] != "running" for task in ask(scene.m1, "GET", "/tasks")),
+        timeout=90,
+        what="the reports of the ended tasks",
+    )
+    found = scene.findings()
+    assert {name for kind, name in found if kind == "service_below_replicas"} == set(shapes)
+    scene.run_docker_in(found["service_below_replicas", "single"]["remedy"])
+    scene.run_docker_in(found["service_below_replicas", "agent"]["remedy"])
+    scene.run_playbook_in(found["service_below_replicas", "shards"]["remedy"])
+    wait_until(lambda: running() == before, timeout=90, what="each task on its former node")
+    assert scene.table("single", scene.w1).split() == ["started", "started"]

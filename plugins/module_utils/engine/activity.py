@@ -108,7 +108,7 @@ def abandoned_tasks(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
         return []
     is_server = purpose_of(spec) is Purpose.SERVER
     ended = [task for task in _without_successor(spec, tasks) if is_server or task.state != "complete"]
-    if "Replicated" not in spec["Mode"]:
+    if "Replicated" not in (spec.get("Mode") or ()):
         return ended
     vacant = replicas_of(spec) - len({task.slot for task in tasks if is_active(task)})
     return sorted(ended, key=lambda task: task.slot)[: max(0, vacant)]  # a slot that was scaled away keeps its task

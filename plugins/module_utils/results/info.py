@@ -162,6 +162,7 @@ class WorkloadInfo:
     activities: dict[str, Activity] = dataclasses.field(default_factory=dict)  #: by service ID
     jobs: list[str] = dataclasses.field(default_factory=list)  #: IDs of the services whose tasks are meant to end
     anchors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see Workloads.anchors_of()
+    abandoned: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see Workloads.abandoned_on()
 
     @classmethod
     def of(cls, workloads: Workloads, containers: t.Iterable[str] = (), shared: t.Iterable[str] = ()) -> WorkloadInfo:
@@ -175,6 +176,11 @@ class WorkloadInfo:
             activities={service["ID"]: workloads.activity(service) for service in workloads.services},
             jobs=[service["ID"] for service in workloads.services if workloads.runs_to_completion(service)],
             anchors={each["ID"]: list(nodes) for each in workloads.services if (nodes := workloads.anchors_of(each))},
+            abandoned={
+                service["ID"]: list(nodes)
+                for service in workloads.services
+                if (nodes := workloads.abandoned_on(service))
+            },
         )
 
 

@@ -388,6 +388,8 @@ class _ServiceOnNode:
             return f"its update is not finished: {self.update.replace('_', ' ')}"
         if node is not None and node.availability != "active":
             return f"the availability of the node is {node.availability}, so it takes no task back"
+        if set(self.workloads.abandoned_on(self.service)) - {self.node_id}:
+            return "its task on another node has ended, and a hold would start that without its data"
         if "" in others and (len(others) > 1 or held is not None):
             return "another task of it is waiting for a node"
         if self.away.intersection(others):

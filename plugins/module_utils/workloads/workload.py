@@ -13,7 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ..encoding import Json
-from ..engine.activity import Activity, activity_of, runs_to_completion
+from ..engine.activity import Activity, abandoned_tasks, activity_of, runs_to_completion
 from ..engine.model import Node, Task
 from ..engine.placement import SchedulerNode, constraints_of, is_active
 from ..engine.purpose import PURPOSE, SCHEDULED, purpose_of
@@ -54,6 +54,8 @@ class Workloads:
     jobs: t.Container[str] = ()
     #: By service ID, likewise, the result of anchors_of() where it is not empty.
     anchors: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    #: The same of abandoned_on().
+    abandoned: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
 
     @functools.cached_property
     def nodes(self) -> dict[str, Node]:
@@ -92,6 +94,13 @@ class Workloads:
             return ()
         last = (history[0] for history in by_position(self._histories[service["ID"]]))
         return sorted({task.node_id for task in last if list(task.constraints) != constraints_of(service["Spec"])})
+
+    def abandoned_on(self, service: Json) -> t.Sequence[str]:
+        """The IDs of the nodes with an ended task of a server that Swarm leaves down."""
+        if service["ID"] in self.activities:
+            return self.abandoned.get(service["ID"], ())
+        ended = abandoned_tasks(service["Spec"], self._histories[service["ID"]])
+        return sorted({task.node_id for task in ended if task.node_id})
 
     def hostname(self, node_id: str) -> str:
         return (self.nodes[node_id].hostname if node_id in self.nodes else "") or node_id

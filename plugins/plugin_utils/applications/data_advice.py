@@ -38,10 +38,10 @@ def start_advice(seen: Observation, service_id: str) -> str:
         return f"start it: docker service update {force}"
     if data.only_home:
         return f"start it on its data: docker service update {data.pin_option()} {force}"
-    if data.is_located and seen.abandoned(service_id):
+    if len(data.homes) > 1 and seen.abandoned(service_id):
         return f"restart all its tasks, each on its data: {send_back_command(name)}"
     if len(data.homes) > 1:
-        return f"label it with {JOB}=false, and run quorate.swarm.health on all nodes for the command that starts it"
+        return f"label it with {JOB}=false, and run quorate.swarm.health for the command that starts it"
     return f"find the node with its data, and start it there: docker service update --constraint-add node.id==NODE_ID {force}"
 
 
@@ -107,14 +107,10 @@ class DataService:
         return any(task.home or task.candidates for task in self.tasks)
 
     @property
-    def is_located(self) -> bool:
-        """Whether each task is certain to have all its data on one node."""
-        return all(task.home and task.is_certain and not task.stays_behind for task in self.tasks)
-
-    @property
     def only_home(self) -> str:
         """The node to which the whole service can be pinned; empty if there is none, or if that is in doubt."""
-        return self.homes[0] if self.is_located and len(self.homes) == 1 else ""
+        is_known = all(task.home and task.is_certain and not task.stays_behind for task in self.tasks)
+        return self.homes[0] if is_known and len(self.homes) == 1 else ""
 
     @property
     def constraints(self) -> list[str]:

@@ -32,6 +32,7 @@ def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Wor
         shared={node_id: facts.shared for node_id, facts in local.items()},
         activities=swarm.activities if swarm else {},
         anchors=swarm.anchors if swarm else {},
+        abandoned=swarm.abandoned if swarm else {},
         jobs=set(swarm.jobs) if swarm else (),
     )
 

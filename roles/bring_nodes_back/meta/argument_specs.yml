@@ -35,7 +35,8 @@ argument_specs:
       bring_nodes_back_send_back:
         description:
           - Services whose tasks Swarm has moved away from their local data, to restart on the nodes with that data.
-            What the tasks wrote on other nodes stays there. A pin to another node is replaced.
+            What the tasks wrote on other nodes stays there. A pin to another node is replaced. It also starts the tasks
+            with local data that their restart policy has left down.
         type: list
         elements: str
         default: []

@@ -15,11 +15,11 @@ import time
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import has_started
+from ...engine.activity import abandoned_tasks, has_started
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.placement import ENDED, REPLACED, qualifies
-from ...engine.purpose import Purpose, purpose_of
+from ...engine.purpose import Purpose, purpose_of, restart_condition
 from ...engine.running_tasks import by_service
 from ...engine.storage import Policy
 from ...errors import ELECTION_ERRORS, TimedOut
@@ -51,6 +51,8 @@ def endangered(workloads: Workloads) -> list[Effect]:
         if "Replicated" in service["Spec"]["Mode"] and not _is_controlled(service["Spec"]):
             if purpose_of(service["Spec"]) is Purpose.JOB:  # a hold could start it, and it may run anywhere
                 continue
+            if restart_condition(service["Spec"]) == "none":  # Swarm starts no task that could move
+                continue
             effects += _effects_on(workloads, service, history[service["ID"]])
     return effects
 
@@ -60,7 +62,7 @@ def _is_controlled(spec: Json) -> bool:
     return not {HOLD, PARKED, PLACING}.isdisjoint(spec.get("Labels") or {})
 
 
-def _effects_on(workloads: Workloads, service: Json, history: t.Iterable[Task]) -> list[Effect]:
+def _effects_on(workloads: Workloads, service: Json, history: t.Sequence[Task]) -> list[Effect]:
     template = service["Spec"]["TaskTemplate"]
     allowed = {place.node.id for place in workloads.places if qualifies(place, template)}
     tasks = [task for task in _last_started(history) if task.node_id in allowed]
@@ -68,6 +70,7 @@ def _effects_on(workloads: Workloads, service: Json, history: t.Iterable[Task]) 
     if len(nodes) > 1:  # a hold serves one node, so spend it on the node that needs it
         nodes = {task.node_id for task in tasks if _has_stopped(task) or workloads.nodes[task.node_id].state != "ready"}
     as_before = [dataclasses.replace(task, state="running", desired="running") for task in tasks]
+    as_before += abandoned_tasks(service["Spec"], history)
     impact = impact_of(dataclasses.replace(workloads, services=[service], tasks=as_before), nodes, Event.RESTART)
     return impact.with_fate(Fate.KEPT, Fate.LEAVES_DATA)
 

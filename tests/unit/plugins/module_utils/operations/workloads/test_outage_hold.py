@@ -10,6 +10,7 @@ import copy
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import hold, outage_hold
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.modules import swarm_hold, swarm_unlock
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_task, managers
 from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler
@@ -135,3 +136,19 @@ def test_a_hold_that_another_manager_has_just_written_stays(scheduler, run_modul
     scheduler.add(database(), "w1")
     api.answers["GET /services/id-db"] = [200, database(labels={"quorate.swarm.hold": "{}"})]
     assert not run_module(swarm_hold.main, after_outage=True)["changed"] and not api.asked("POST")
+
+
+@pytest.mark.parametrize(("ended_on", "expected"), [("m1", None), ("w1", ("node.id==id-w1",))])
+def test_no_hold_pulls_an_ended_replica_away_from_its_data(ended_on, expected):
+    service = database(replicas=2)
+    service["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": "any", "MaxAttempts": 1}
+    tasks = [api_task("db", "w1"), failed(ended_on, slot=2)]
+    assert holds(service, tasks) == {"w1": expected}
+    (effect,) = impact_of(workloads([service], tasks, ("m1", "w1")), ["id-w1"], Event.RESTART).effects
+    assert (effect.hold and effect.hold.constraints) == expected
+
+
+def test_a_task_that_swarm_never_restarts_cannot_move_and_gets_no_hold():
+    service = database()
+    service["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": "none"}
+    assert holds(service, running("db", "w1")) == {}

@@ -1,9 +1,10 @@
 ---
 minor_changes:
-  - A deprecated variable that is listed in ``swarm_unrelated_variables`` is ignored, so that another role can use its name.
+  - A deprecated variable that is listed in ``swarm_unrelated_variables`` is ignored.
 bugfixes:
   - >-
-    The check before an engine stops finds ``"firewall-backend": "nftables"``, with which Engine 29 does not start in a swarm.
+    The check before an engine stops finds ``"firewall-backend": "nftables"``, with which Engine 29 does not start
+    in a swarm.
   - In AWX, a plan names the variable that confirms it, and printed commands no longer name the job's deleted files.
   - The AWX example enables pipelining, because a cancelled job left credentials in ``~/.ansible/tmp`` on the nodes.
   - >-

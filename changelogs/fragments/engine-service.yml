@@ -10,3 +10,4 @@ bugfixes:
   - >-
     Operations refuse to stop a service that does not run the engine, and fail if the engine survives the stop. With a
     wrong service name, a cold backup restarted that service, copied the state of the running engine, and succeeded.
+  - An engine whose unit sets ``DOCKER_CERT_PATH`` is no longer reported as unable to start.

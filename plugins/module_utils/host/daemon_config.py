@@ -20,6 +20,8 @@ from .runner import Runner
 
 #: The search path of a systemd service (systemd.exec(5)). dockerd looks for docker-proxy in it.
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+#: The variables by which dockerd finds its TLS files. Others, such as a proxy's address, may contain a password.
+_TLS_VARIABLES = ("DOCKER_CERT_PATH", "DOCKER_CONFIG", "HOME")
 _SHORT_FLAGS = {
     "-b": "bridge",
     "-D": "debug",
@@ -60,6 +62,7 @@ class DaemonConfig:
         path: The configuration file, which need not exist.
         settings: The content of the file.
         file_error: Why dockerd cannot load the file; empty if it can.
+        environment: The service's variables that the validation needs, as NAME=VALUE.
     """
 
     argv: t.Sequence[str]
@@ -67,6 +70,7 @@ class DaemonConfig:
     path: Path
     settings: t.Mapping[str, t.Any]
     file_error: str
+    environment: t.Sequence[str] = ()
 
     @property
     def live_restore_source(self) -> str:
@@ -109,7 +113,8 @@ class DaemonConfig:
         """Why dockerd would reject this configuration; empty if no reason is known."""
         if self.file_error:
             return self.file_error
-        rc, out, err = run(["env", "-i", f"PATH={_PATH}", self.argv[0], "--validate", *self.argv[1:]])
+        as_service = ["env", "-i", f"PATH={_PATH}", *self.environment]
+        rc, out, err = run([*as_service, self.argv[0], "--validate", *self.argv[1:]])
         if rc == 0:
             return ""
         if not _NO_VERDICT.search(err + out):
@@ -123,7 +128,8 @@ def read_config(daemon: Daemon) -> DaemonConfig | None:
 
     Where the service runs a wrapper script, or there is no systemd, the running process stands in for the next one.
     """
-    argv = command_line(daemon.definition())
+    definition = daemon.definition()
+    argv = command_line(definition)
     if not _is_dockerd(argv):
         argv = daemon.running_command()
     if not _is_dockerd(argv):
@@ -131,7 +137,8 @@ def read_config(daemon: Daemon) -> DaemonConfig | None:
     flags = _flags(argv[1:])
     path = Path(flags["config-file"][-1]) if "config-file" in flags else data_root.DAEMON_JSON
     settings, file_error = _load(path, required="config-file" in flags)
-    return DaemonConfig(argv, flags, path, settings, file_error)
+    environment = [f"{name}={value}" for name, value in _variables(definition).items() if name in _TLS_VARIABLES]
+    return DaemonConfig(argv, flags, path, settings, file_error, environment)
 
 
 def command_line(definition: str) -> list[str]:

@@ -36,6 +36,7 @@ class Machine(FakeHost):
 
     def run(self, argv):
         if "--validate" in argv:
+            self.validated = argv
             return self.validation
         if "ExecStart" in " ".join(argv):
             start = f"ExecStart={{ path=/usr/sbin/dockerd ; argv[]={self.command} ; ignore_errors=no ; pid=0 }}"
@@ -177,6 +178,13 @@ def test_dockerd_is_quoted_where_it_can_validate(machine):
     message = "the following directives don't match any configuration option: log-drivr"
     machine.validation = (1, "", f"{message}\n")
     assert machine.problems() == [f"configuration: dockerd --validate fails: {message}"]
+
+
+def test_dockerd_validates_with_the_certificates_of_its_service_and_without_its_secrets(machine):
+    machine.environment = "Environment=DOCKER_CERT_PATH=/etc/docker/tls HTTP_PROXY=http://user:hunter2@proxy"
+    assert machine.problems() == []
+    assert "DOCKER_CERT_PATH=/etc/docker/tls" in machine.validated
+    assert "hunter2" not in str(machine.validated)
 
 
 def test_a_reloaded_live_restore_counts_unless_it_is_known_to_be_removed(machine):

@@ -114,18 +114,30 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Back up this manager and keep 14 archives
+- name: Back up every manager without stopping it, and keep 14 archives on each
   quorate.swarm.swarm_backup:
+    method: hot
     keep: 14
   register: backup
 
 - name: Show the result
   ansible.builtin.debug:
-    msg: "{{ backup.archive }} {{ backup.checksum }}, the engine was down for {{ backup.downtime }} s"
+    msg: "{{ backup.archive }} has the checksum {{ backup.checksum }}"
 
-- name: Back up the only manager of a small swarm
+- name: Find the leader
+  quorate.swarm.swarm_info:
+  register: swarm
+
+- name: Make a cold backup of each follower, one at a time
+  quorate.swarm.swarm_backup:
+    keep: 14
+  throttle: 1
+  when: swarm.quorum.managers >= 3 and not swarm.node.is_leader
+
+- name: Make a cold backup of the only manager of a small swarm
   quorate.swarm.swarm_backup:
     allow_control_plane_outage: true
+  when: swarm.quorum.managers == 1
 """
 
 RETURN = r"""

@@ -93,7 +93,7 @@ EXAMPLES = r"""
 
 - name: Test-restore an archive
   quorate.swarm.swarm_backup_info:
-    archive: /srv/swarm-backups/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
+    archive: "{{ backups.archives[0].path }}"
     level: boot
     unlock_keys: "{{ vault_swarm_unlock_keys }}"
   register: test_restore
@@ -103,8 +103,11 @@ EXAMPLES = r"""
   quorate.swarm.swarm_backup_info:
     newest: 1
     level: boot
-    engine_packages: ["docker-ce=5:29.10.0-1~debian.12~bookworm"]
+    engine_packages: ["{{ new_engine_package }}"] # such as docker-ce=5:29.10.0-1~debian.12~bookworm
     unlock_keys: "{{ vault_swarm_unlock_keys }}"
+  register: test_upgrade
+  failed_when: not test_upgrade.archives[0].good
+  run_once: true
 """
 
 RETURN = r"""

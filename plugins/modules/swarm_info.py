@@ -100,11 +100,15 @@ EXAMPLES = r"""
     msg: "{{ swarm.node.error }}"
   when: swarm.state == 'quorum_lost'
 
-- name: Query a remote engine
+- name: Query a remote engine over TLS
   quorate.swarm.swarm_info:
-    docker_host: tcp://10.0.0.11:2376
+    docker_host: "tcp://{{ manager_address }}:2376"
     validate_certs: true
+    ca_path: /etc/docker/tls/ca.pem
+    client_cert: /etc/docker/tls/cert.pem
+    client_key: /etc/docker/tls/key.pem
     gather: [nodes, services]
+  register: remote
 """
 
 RETURN = r"""

@@ -58,6 +58,11 @@ seealso:
 """
 
 EXAMPLES = r"""
+- name: Read the node ID
+  quorate.swarm.swarm_info:
+  register: swarm
+
+# Each manager is checked as if it were the only one to stop. A play that stops them needs serial: 1.
 - name: Check that this manager can be stopped safely
   quorate.swarm.swarm_quorum:
     stopping: ["{{ swarm.node.id }}"]

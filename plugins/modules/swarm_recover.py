@@ -74,14 +74,16 @@ seealso:
 """
 
 EXAMPLES = r"""
+# For a play on one surviving manager. lost_addresses lists the other managers, such as [10.0.0.12, 10.0.0.13].
 - name: Check whether the swarm could be recovered here
   quorate.swarm.swarm_recover:
-    down_managers: [10.0.0.12, 10.0.0.13]
+    down_managers: "{{ lost_addresses }}"
+    unlock_keys: ["{{ vault_swarm_unlock_key }}"]
   check_mode: true
 
 - name: Recover the autolocked swarm; its two other managers were lost in a fire
   quorate.swarm.swarm_recover:
-    down_managers: [10.0.0.12, 10.0.0.13]
+    down_managers: "{{ lost_addresses }}"
     unlock_keys: ["{{ vault_swarm_unlock_key }}"]
 """
 

@@ -128,23 +128,29 @@ seealso:
 """
 
 EXAMPLES = r"""
+# Restore on one host only. Each host that runs a restore becomes the manager of a separate copy of the swarm.
 - name: Check whether the archive could be restored here
   quorate.swarm.swarm_restore:
-    archive: /root/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
+    archive: /root/swarm-archive.tar.gz
     unlock_keys: ["{{ vault_swarm_unlock_key }}"]
   check_mode: true
+  run_once: true
 
 - name: Restore on a replacement host that has another address
   quorate.swarm.swarm_restore:
-    archive: /root/swarm_2jt0p6gmnx0cgpq3gm1vl9vvt_x1n8lbvdvhs6zbzmrs7sbk1gh_20260131T020304Z.tar.gz
+    archive: /root/swarm-archive.tar.gz
+    unlock_keys: ["{{ vault_swarm_unlock_key }}"]
     move_address: true
-    advertise_address: 192.168.1.21
+    advertise_address: "{{ swarm_advertise_address }}"
+  run_once: true
 
 - name: Restore a hand-made tar file of /var/lib/docker/swarm over the existing state
   quorate.swarm.swarm_restore:
     archive: /root/swarm-backup.tar.gz
+    unlock_keys: ["{{ vault_swarm_unlock_key }}"]
     allow_missing_manifest: true
     replace_state: true
+  run_once: true
 """
 
 RETURN = r"""

@@ -121,6 +121,7 @@ def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> st
     nodes = [node for node in swarm.view.nodes if node.role == "manager"]
     hosts = hosts_of(swarm.infos, nodes)
     problems = []
+    remedy = "Include it in the play, or bring it back if it is down"
     for node in nodes:
         host = hosts.get(node.id, "")
         info = swarm.infos.get(host, HostInfo())
@@ -131,11 +132,13 @@ def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> st
         if {node.id, node.hostname, *node.places, *info.aliases}.isdisjoint(allowed_missing):
             reason = "the swarm reports it as unreachable" if info.state == "manager" else info.why
             problems.append(f"manager {node.name}: {reason if host else 'it is not a host of this play'}")
+            if host:
+                remedy = "Bring it back or unlock it first"
     rotation.hosts.sort()
     if not problems:
         return ""
     return (
-        f"{'; '.join(problems)}. Bring it back or unlock it first. To rotate without it, name it in "
+        f"{'; '.join(problems)}. {remedy}. To rotate without it, name it in "
         "rotate_unlock_key_missing_managers; its old key then stays marked as needed"
     )
 

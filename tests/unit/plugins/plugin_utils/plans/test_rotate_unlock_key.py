@@ -91,7 +91,8 @@ def test_a_manager_that_is_away_has_to_be_named(lost: dict[str, Any] | None, rea
         del infos["m3"]
     assert rotation.plan(seen(infos)).steps == {}
     (failure,) = rotation.report(seen(infos)).failures
-    assert f"manager m3 (id-m3): {reason}. Bring it back" in failure
+    remedy = "Bring it back" if lost else "Include it in the play"
+    assert f"manager m3 (id-m3): {reason}. {remedy}" in failure
     assert "name it in rotate_unlock_key_missing_managers" in failure
     assert rotation.plan(seen(infos, missing_managers=[name])).steps == {"m1": "blue"}
     assert rotation.report(seen(infos, missing_managers=[name])).failures == []

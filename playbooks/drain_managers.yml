@@ -5,5 +5,8 @@
   strategy: linear
   gather_facts: false
   become: true
-  roles:
-    - role: quorate.swarm.drain_managers
+  tasks:
+    - name: Run the role
+      ansible.builtin.import_role:
+        name: quorate.swarm.drain_managers
+        rolespec_validate: false # the role validates its options itself, and accepts empty survey answers

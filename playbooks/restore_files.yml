@@ -4,5 +4,8 @@
   strategy: linear
   gather_facts: false
   become: true
-  roles:
-    - role: quorate.swarm.restore_files
+  tasks:
+    - name: Run the role
+      ansible.builtin.import_role:
+        name: quorate.swarm.restore_files
+        rolespec_validate: false # the role validates its options itself, and accepts empty survey answers

@@ -4,5 +4,8 @@
   strategy: linear
   gather_facts: false
   become: true
-  roles:
-    - role: quorate.swarm.schedule
+  tasks:
+    - name: Run the role
+      ansible.builtin.import_role:
+        name: quorate.swarm.schedule
+        rolespec_validate: false # the role validates its options itself, and accepts empty survey answers

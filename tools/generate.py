@@ -32,6 +32,8 @@ DEFECTS_HEAD = (
 )
 #: Markup of Ansible's documentation: O(name=value), V(value), M(name), RV(name) and the like.
 MARKUP = re.compile(r"\b(?:O|V|C|M|P|RV|E)\((?:[\w.]+#\w+:)?(?:main:)?((?:[^()]|\([^()]*\))*?)(?:#\w+)?\)")
+#: These are read without Settings.get(), so a default would hide the value in the defaults of the user's own role.
+UNDEFINED = ("maintain_handlers", "unlock_key_escrow_file", "unlock_key_escrow_tasks", "unlock_key_escrow_vault_id")
 
 
 def metadata(description: str) -> str:
@@ -43,6 +45,7 @@ def defaults(role: str, options: dict[str, dict[str, Any]]) -> str:
     """defaults/main.yml. A variable that is required is empty there, so that a run fails by its specification."""
     remark = {role: " # noqa var-naming[no-role-prefix] -- it is the name of the role"}
     shown = {name: option for name, option in options.items() if "default" in option or option.get("required")}
+    shown = {name: option for name, option in shown.items() if name not in UNDEFINED}
     lines = [f"{name}: {value_of(option)}{remark.get(name, '')}\n" for name, option in shown.items()]
     return WRITTEN + "".join(lines)
 
@@ -114,7 +117,8 @@ def main() -> int:
         specs = yaml.safe_load(by_hand)["argument_specs"]
         options = {name: option for entry_point in specs.values() for name, option in entry_point["options"].items()}
         files[role / "meta/main.yml"] = metadata(specs.get("main", next(iter(specs.values())))["short_description"])
-        files[role / "defaults/main.yml"] = defaults(role.name, options)
+        if role.name != "swarm":  # its defaults would apply only to those steps of a run that include it
+            files[role / "defaults/main.yml"] = defaults(role.name, options)
         files[role / "README.md"] = with_table(role / "README.md", table(options))
         if role.name == "swarm" or any((ROOT / "plugins/plugin_utils/plans").glob(f"{role.name}*")):
             read = options if role.name == "swarm" else specs["main"]["options"]

@@ -40,8 +40,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
     RawResult,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import PlannerPhase, Scope, short_name
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import Attendance
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import warn_of_manager_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import (
     escrow_refusal,
     warn_of_volatile_output,
@@ -91,16 +93,24 @@ class ActionModule(ActionBase):
             settings.warn("The option seen of swarm_plan is deprecated. Each phase declares the results that it reads.")
         commands = PrintedCommands(self, task_vars)
         names = Digest()
+        attendance = Attendance.of(settings) if phase.scope is Scope.PLAY else Attendance()
+        advice = ""
         try:
             warn_of_volatile_output(settings, operation)
-            play = self._play(args, phase, settings)
+            play = self._play(args, phase, settings, attendance)
+            if phase.scope is Scope.PLAY:
+                warn_of_manager_settings(settings, play.hosts)
+                advice = attendance.check_managers(settings, play.hosts)
             play.command = "" if commands.is_job else repeated_command(context.CLIARGS, commands.access_options())
             if SUMMARY_IS_ACTIVE.is_set():
                 names = names_of(play)
                 result[DIGEST] = encode(names)  # a refusal names nodes too
             plan = phase.decide(play)
         except SwarmError as error:
-            return {**result, **commands.complete_result(failure(error))}
+            refusal = {**failure(error), "msg": f"{error}\n{advice}".rstrip()}
+            return {**result, **commands.complete_result(refusal)}
+        if plan.failures and advice:
+            plan.failures = [*plan.failures, advice]
         shown = present(operation, plan, play, no_log=bool(self._task.no_log))
         confirmation = _confirmation(operation, commands) if shown.result.get(CONFIRMATION_REQUIRED) else None
         if SUMMARY_IS_ACTIVE.is_set():
@@ -120,18 +130,20 @@ class ActionModule(ActionBase):
             self._display.display("Nothing was changed. Ansible shows this stop as a failed task, but it is no error.")
             self._display.display(str(confirmation))
 
-    def _play(self, args: Json, phase: PlannerPhase, settings: Settings) -> Play:
+    def _play(self, args: Json, phase: PlannerPhase, settings: Settings, attendance: Attendance) -> Play:
         operation, task_vars = args["operation"], settings.variables
         options = _options(operation, phase.settings, settings)
         delegates = delegation.requested(operation, task_vars)
         hosts = self._hosts(operation, phase.scope, task_vars, has_delegates=bool(delegates))
+        hosts = [host for host in hosts if host not in attendance.skipped]
         described = [*hosts, *delegates]
         if phase.scope is Scope.DELEGATING_HOST:
             described += task_vars["groups"].get(options["swarm_managers_group"], ())
         # As they are: what a host has said is data, and never a template.
         variables = {host: ansible_internals.raw_host_variables(task_vars, host) for host in described}
         warn_of_misspellings(settings, set(task_vars).union(*variables.values()))
-        of_hosts = {host: variables[host] for host in hosts}
+        # A host that has dropped out may still have the results of an earlier role.
+        of_hosts = {host: {} if host in attendance.dropped else variables[host] for host in hosts}
         if args["seen"]:  # it replaces the declaration, and what it leaves out reads as skipped
             names, ignored = args["seen"], None
         else:
@@ -141,6 +153,7 @@ class ActionModule(ActionBase):
         return Play(
             hosts=[*hosts, *delegates],
             delegates=delegates,
+            dropped=[host for host in attendance.without_steps(operation) if host not in delegates],
             groups=task_vars["groups"],
             options=options,
             task_results={

@@ -74,7 +74,7 @@ _COLORS = {Tone.GOOD: C.COLOR_OK, Tone.NOTICE: C.COLOR_WARN, Tone.ERROR: C.COLOR
 #: Actions that do no work on a host, or print by themselves.
 _SILENT = frozenset(
     "assert debug fail include_role include_tasks include_vars meta pause set_fact set_stats swarm_plan "
-    "validate_argument_spec".split()
+    "swarm_entry validate_argument_spec".split()
 )
 _HIDDEN = "the output is hidden by no_log"
 _TICK = 0.5

@@ -144,7 +144,8 @@ def defaults_of(module: str) -> Json:
 
 @functools.cache
 def role_defaults(role: str) -> Json:
-    return yaml.safe_load((COLLECTION / f"roles/{role}/defaults/main.yml").read_text()) or {}
+    path = COLLECTION / f"roles/{role}/defaults/main.yml"
+    return yaml.safe_load(path.read_text()) if path.exists() else {}
 
 
 @functools.cache
@@ -297,6 +298,8 @@ class Run:
         (module,) = set(task) - KEYWORDS
         name = module.rpartition(".")[2]
         if name in ("meta", "swarm_handlers"):  # no task here notifies a handler
+            return
+        if task[module] == "../../swarm/tasks/enter.yml":  # every run here is one role on all hosts
             return
         if name in ("include_role", "include_tasks", "import_tasks"):
             rounds: dict[str, tuple[Any, list[str]]] = {}  # hosts with the same item go through it together

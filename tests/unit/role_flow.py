@@ -162,6 +162,8 @@ def _flatten(tasks: list[dict[str, Any]], outer: _Context) -> Iterator[_Task]:
             yield from _file(
                 _resolve(role.get("tasks_from", "main"), context), dataclasses.replace(included, role=name)
             )
+        elif task.get("ansible.builtin.import_tasks", "").endswith("/enter.yml"):
+            continue  # it marks results as missing, which is not registering them
         elif "ansible.builtin.import_tasks" in task:
             yield from _file(task["ansible.builtin.import_tasks"], context)
         elif "ansible.builtin.include_tasks" in task:

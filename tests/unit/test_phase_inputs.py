@@ -8,10 +8,13 @@ from __future__ import annotations
 import collections
 import functools
 
+import yaml
 from role_flow import PlannerCall, ignored_failures, planner_calls
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import find_phase
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import short_name
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
 
 #: bring_back shares its tasks with replay, but its plan never asks for data to be restored.
 NEVER_RUN = {("bring_back", "data_restored")}
@@ -44,6 +47,13 @@ def test_an_optional_input_is_registered_on_some_path_to_its_phase() -> None:
         possible[call.operation, call.phase] |= call.possible
     never = {(*key, name) for key, names in possible.items() for name in find_phase(*key).optional if name not in names}
     assert never == set()
+
+
+def test_no_optional_input_is_left_over_from_an_earlier_role() -> None:
+    reset = yaml.safe_load((ROLES / "swarm/tasks/enter.yml").read_text())[0]["ansible.builtin.set_fact"]
+    optional = {name for call in calls() for name in find_phase(call.operation, call.phase).optional}
+    of_the_user = {"ansible_failed_result", "ansible_failed_task", "backup_result"}
+    assert {name for name, value in reset.items() if value == NO_ANSWER} == optional - of_the_user
 
 
 def test_no_two_inputs_of_a_phase_are_read_by_the_same_name() -> None:

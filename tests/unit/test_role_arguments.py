@@ -15,12 +15,15 @@ import pytest
 from ansible.plugins.filter.core import to_bool
 from jinja2 import Environment
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import INCLUDED_ROLES
 from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
 ROLES = sorted(path.name for path in (COLLECTION / "roles").iterdir() if path.is_dir())
 #: Roles that other roles include. They have no playbook.
 HELPER_ROLES = {"fetch_archive", "membership", "metrics", "swarm", "unlock_key_escrow"}
+#: A setting alone is handed on as it is, and what takes it has options with a type.
+HANDED_ON = re.compile(r"\{\{ lookup\('quorate.swarm.setting', '\w+'\) \}\}")
 
 
 def load(*parts: str) -> Any:
@@ -136,11 +139,11 @@ def test_a_confirmation_counts_as_it_is_meant(role: str, said: Any, refused: boo
     (condition,) = refusals_of(role)
     environment = Environment(autoescape=True)
     environment.filters["bool"] = to_bool
-    assert environment.compile_expression(condition)(**{f"{role}_confirmed": said}) is refused
+    assert environment.compile_expression(condition)(lookup=lambda plugin, name: said) is refused
 
 
 def expressions_of(content: Any, condition: bool = False) -> Iterator[str]:
-    """The conditions in some tasks, and the expressions in their templates that are more than a name."""
+    """The conditions in some tasks, and the expressions in their templates."""
     if isinstance(content, dict):
         for key, value in content.items():
             yield from expressions_of(value, condition=key in ("when", "that", "until", "changed_when", "failed_when"))
@@ -150,9 +153,7 @@ def expressions_of(content: Any, condition: bool = False) -> Iterator[str]:
     elif condition:
         yield str(content)
     else:
-        inner = (part.strip() for part in re.findall(r"\{[{%](.*?)[}%]\}", str(content), re.DOTALL))
-        # A name alone is handed on as it is, and what takes it has options with a type.
-        yield from (part for part in inner if not part.isidentifier())
+        yield from (part.strip() for part in re.findall(r"\{[{%](.*?)[}%]\}", str(content), re.DOTALL))
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -162,8 +163,8 @@ def test_yes_and_no_count_as_they_are_meant(role: str) -> None:
     unclear = [
         expression
         for path in sorted((COLLECTION / "roles" / role / "tasks").glob("*.yml"))
-        for expression in expressions_of(parse_yaml(path.read_text(encoding="utf-8")))
-        if flags and re.search(rf"\b({flags})\b(?! \| bool\b)", expression)
+        for expression in expressions_of(parse_yaml(HANDED_ON.sub("", path.read_text(encoding="utf-8"))))
+        if flags and re.search(rf"\b({flags})\b(?!('\))? \| bool\b)", expression)
     ]
     assert unclear == []
 
@@ -171,7 +172,32 @@ def test_yes_and_no_count_as_they_are_meant(role: str) -> None:
 @pytest.mark.parametrize("role", sorted(set(ROLES) - HELPER_ROLES))
 def test_every_role_has_a_playbook_that_runs_it(role: str) -> None:
     (play,) = load("playbooks", f"{role}.yml")
-    assert play["roles"] == [{"role": f"quorate.swarm.{role}"}]
+    (task,) = play["tasks"]
+    assert task["ansible.builtin.import_role"] == {"name": f"quorate.swarm.{role}", "rolespec_validate": False}
+    first = load("roles", role, "tasks", "main.yml")[0]
+    assert first["ansible.builtin.import_tasks"] == "../../swarm/tasks/enter.yml"
+
+
+def task_files_of(role: str) -> list[Any]:
+    return [parse_yaml(path.read_text()) for path in (COLLECTION / "roles" / role / "tasks").rglob("*.yml")]
+
+
+@pytest.mark.parametrize("role", sorted(set(ROLES) - HELPER_ROLES | {"swarm"}))
+def test_tasks_read_settings_through_the_lookup(role: str) -> None:
+    """The variable itself may be empty, or our default where a wrapper role has another."""
+    settings = {*options_of(role), *options_of("swarm")}
+    code = " ".join(re.sub(r"'[^']*'", "", expression) for expression in expressions_of(task_files_of(role)))
+    assert settings.intersection(re.findall(r"(?<![\w.])\w+", code)) == set()
+
+
+def included_by(role: str) -> set[str]:
+    direct = set(re.findall(r"name: quorate\.swarm\.(\w+)", code_of(role))) - HELPER_ROLES
+    return direct.union(*map(included_by, direct))
+
+
+@pytest.mark.parametrize("role", sorted(set(ROLES) - HELPER_ROLES))
+def test_a_wrapper_can_set_the_options_of_every_included_role(role: str) -> None:
+    assert set(INCLUDED_ROLES.get(role, ())) == included_by(role)
 
 
 def stats_of(role: str) -> list[dict[str, Any]]:

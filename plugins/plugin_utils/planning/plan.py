@@ -73,6 +73,8 @@ class Play:
     #: The results that are not given, but may be read as skipped. Reading any other is an error. None allows all.
     ignored: t.Collection[str] | None = None
     delegates: t.Sequence[str] = ()  #: those of the hosts that run no tasks, and are reached by delegation
+    #: Those of the hosts that had left the play before the role began. They are unreachable, and have failed no step.
+    dropped: t.Sequence[str] = ()
     escrow_refusal: Refused | None = None  #: why the escrow cannot take a new key, although it can be read
     command: str = ""  #: repeats this run; empty if that would show a secret
 
@@ -117,6 +119,7 @@ class Play:
             self._outcomes[name, kind] = {
                 host: self.OUTCOME(kind, registered, f"{host}.{name}")
                 for host, registered in self._results(name).items()
+                if host not in self.dropped
             }
         return self._outcomes[name, kind]
 

@@ -34,6 +34,26 @@ def raw_host_variables(variables: t.Mapping[str, t.Any], host: str) -> dict[str,
     return variables["hostvars"].raw_get(host)
 
 
+def wrapper_defaults(task: t.Any) -> dict[str, t.Any]:
+    """Return the defaults of the user's roles that include the task's role or depend on it. The innermost wins."""
+    defaults: dict[str, t.Any] = {}
+    for role in task.get_dep_chain() or ():
+        if role._role_collection != "quorate.swarm":
+            defaults.update(role._default_vars)
+    return defaults
+
+
+def variables_with_defaults(task: t.Any, host: str, defaults: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the variables that a task would have if its role had these defaults, by Ansible's own precedence."""
+    manager = task.get_variable_manager()
+    own = task._role._default_vars
+    task._role._default_vars = {**own, **defaults}
+    try:
+        return dict(manager.get_vars(play=task.get_play(), host=manager._inventory.get_host(host), task=task))
+    finally:
+        task._role._default_vars = own
+
+
 def vault_secrets(plugin: t.Any) -> list[t.Any]:
     """Return the vault IDs and secrets of the run."""
     return list(plugin._loader._vault.secrets or [])

@@ -17,9 +17,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES, spec_of
 
 _S = t.TypeVar("_S", bound="Settings")
+
+#: The variable in which roles/swarm/tasks/enter.yml registers the result of swarm_entry.
+ENTRY = "__swarm_entry"
 
 _COLLECTION = "quorate.swarm."
 #: Keys have their own parser, and the arguments of a command are passed on unchanged.
@@ -36,11 +39,21 @@ _PATH_HOSTS = {"report_directory": "report_host", "swarm_metrics_directory": "sw
 DECLARATIONS = ("swarm_disposable_volumes", "swarm_shared_volumes", "swarm_accepted_findings")
 #: The roles that apply them, each with the variable in which it registers its point.
 _POINT_RESULTS = {"restore": "__restore_point", "replay": "__swarm_point"}
+#: For these, the empty string means "none" and not the default.
+_MAY_BE_EMPTY = frozenset({"report_title", "swarm_workers_group", "swarm_zone_label"})
 
 
 def is_set(value: t.Any) -> bool:
     """Whether a value is not empty. False and 0 are set."""
     return value not in (None, "", [], {})
+
+
+def is_unanswered(name: str, value: t.Any) -> bool:
+    """Whether a value stands for the default. An empty survey answer is "", and None since ansible-core 2.19."""
+    if value != "":
+        return value is None
+    spec = spec_of(name)
+    return spec.get("type") in ("bool", "dict", "float", "int") or ("default" in spec and name not in _MAY_BE_EMPTY)
 
 
 @dataclasses.dataclass
@@ -90,12 +103,12 @@ class Settings:
 
     def is_given(self, name: str) -> bool:
         """Whether the variable is defined."""
-        return name in self.variables or bool(self._declared(name))
+        return name in self.variables or name in self._captured or bool(self._declared(name))
 
     def get(self, name: str, default: t.Any = None) -> t.Any:
         """Return a variable: templated, and with lists and controller paths parsed.
 
-        An undefined variable has its documented default, or else the given one. A role that includes another passes its own
+        An undefined or empty variable has its documented default, or else the given one. A role that includes another passes its own
         decisions as __NAME_fixed, because an extra variable that is meant for another operation would override NAME.
         """
         fixed = f"__{name}_fixed"
@@ -108,6 +121,10 @@ class Settings:
         declared = self._declared(name)
         return list(dict.fromkeys([*value, *declared])) if declared else value
 
+    def unparsed(self, name: str) -> t.Any:
+        """Return a variable as the user gave it under this name, templated. None if it is undefined."""
+        return self._read(name)
+
     def _declared(self, name: str) -> list[str]:
         """What the recovery point of a running restore adds to a list. It is text, and never a template."""
         role = next((each for each in self.roles if each in _POINT_RESULTS), "")
@@ -118,9 +135,22 @@ class Settings:
 
     def _value(self, name: str, default: t.Any) -> t.Any:
         value = self._read(name)
-        return default if value is None else self._parsed(name, value)
+        if name == "backup_keep" and name in self.variables and value in (None, ""):
+            return ""  # keeps every archive, whereas the default would delete some
+        return default if is_unanswered(name, value) else self._parsed(name, value)
+
+    @property
+    def _captured(self) -> t.Mapping[str, t.Any]:
+        """The values that hidden_values.py found when the role began. They are rendered already."""
+        entry = self.variables.get(ENTRY, {})
+        return dict(entry["settings"]) if entry.get("role") in self.roles else {}
 
     def _read(self, name: str) -> t.Any:
+        if name in self._captured:
+            default = spec_of(name).get("default", "")
+            # Any other value of an option is the user's own, or a decision of the including role.
+            if name in HOST_VARIABLES or self.variables.get(name, default) == default:
+                return self._captured[name]
         try:
             return self.template(self.variables[name]) if name in self.variables else None
         except AnsibleUndefinedVariable as error:

@@ -5,7 +5,9 @@
 - name: Gather the state of every manager
   quorate.swarm.swarm_info:
     gather: >-
-      {{ ['nodes', 'identity'] + ([] if backup_method == 'hot' else ['start', 'applications', 'overlay']) }}
+      {{ ['nodes', 'identity']
+         + ([] if lookup('quorate.swarm.setting', 'backup_method') == 'hot'
+            else ['start', 'applications', 'overlay']) }}
   register: __backup_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported at the end, with its swarm
@@ -24,7 +26,7 @@
   loop: "{{ __backup_plan.handovers }}"
   loop_control:
     label: "{{ item.host }}"
-  delegate_to: "{{ item.peer }}"
+  delegate_to: "{{ item.peer | default(inventory_hostname) }}"
   register: __backup_handed_over
   run_once: true
   ignore_unreachable: true
@@ -34,10 +36,13 @@
   quorate.swarm.swarm_backup:
     method: "{{ __backup_plan.methods[inventory_hostname] }}"
     leader: "{{ __backup_plan.leader }}"
-    allow_control_plane_outage: "{{ backup_allow_control_plane_outage }}"
-    keep: "{{ backup_keep }}"
-    settle_timeout: "{{ backup_settle_timeout | default(omit) }}"
+    allow_control_plane_outage: "{{ lookup('quorate.swarm.setting', 'backup_allow_control_plane_outage') }}"
+    keep: "{{ omit if __backup_keep == '' else __backup_keep }}"
+    settle_timeout: "{{ omit if __backup_settle_timeout == '' else __backup_settle_timeout }}"
     escrow_cluster_id: "{{ __backup_plan.steps[inventory_hostname] }}"
+  vars:
+    __backup_keep: "{{ lookup('quorate.swarm.setting', 'backup_keep') }}"
+    __backup_settle_timeout: "{{ lookup('quorate.swarm.setting', 'backup_settle_timeout', default='') }}"
   register: __backup_made
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
@@ -55,6 +60,7 @@
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: copy
+    rolespec_validate: false
   vars:
     swarm_copied: "{{ __backup_made.archive }}"
     __swarm_copied_checksum: "{{ __backup_made.checksum | default('') }}"
@@ -63,7 +69,7 @@
   when:
     - __backup_plan.copies | length > 0
     - __backup_made.archive is defined
-  run_once: "{{ __backup_plan.copies | length == 0 }}" # without copies, one host skips this for all
+  run_once: "{{ __backup_plan.copies | default([]) | length == 0 }}" # without copies, one host skips this for all
 
 - name: Check the applications
   ansible.builtin.include_role:

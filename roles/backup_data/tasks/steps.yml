@@ -75,10 +75,10 @@
     optional_images: "{{ __backup_data_transfers.steps[inventory_hostname].optional_images }}"
     tags: "{{ __backup_data_transfers.steps[inventory_hostname].tags }}"
     private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
-    time_limit: "{{ backup_data_time_limit }}"
-    pause_limit: "{{ backup_data_pause_limit }}"
-    full_copy: "{{ backup_data_full_copy }}"
-    reread_days: "{{ backup_data_reread_days }}"
+    time_limit: "{{ lookup('quorate.swarm.setting', 'backup_data_time_limit') }}"
+    pause_limit: "{{ lookup('quorate.swarm.setting', 'backup_data_pause_limit') }}"
+    full_copy: "{{ lookup('quorate.swarm.setting', 'backup_data_full_copy') }}"
+    reread_days: "{{ lookup('quorate.swarm.setting', 'backup_data_reread_days') }}"
     run: "{{ __backup_data_plan.run }}"
   register: __backup_data_saved
   ignore_unreachable: true

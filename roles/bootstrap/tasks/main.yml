@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Inspect every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, volumes, start, applications, overlay]
@@ -19,30 +22,30 @@
       quorate.swarm.swarm_member:
         state: manager
         init: true
-        autolock: "{{ bootstrap_autolock }}"
+        autolock: "{{ lookup('quorate.swarm.setting', 'bootstrap_autolock') }}"
         advertise_address: "{{ __bootstrap_plan.first.address }}"
         listen_address: "{{ __bootstrap_plan.network.listen_address }}"
         data_path_address: "{{ __bootstrap_plan.network.data_path_address }}"
       register: __bootstrap_created
-      delegate_to: "{{ __bootstrap_plan.first.host }}"
+      delegate_to: "{{ __bootstrap_plan.first.host | default(inventory_hostname) }}"
       run_once: true
 
     - name: Load the keys of an escrow task file
       ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-      when: bootstrap_autolock | bool
+      when: lookup('quorate.swarm.setting', 'bootstrap_autolock') | bool
 
     - name: Store the unlock key in the escrow
       quorate.swarm.swarm_unlock_key:
         escrow_cluster_id: "{{ __bootstrap_created.cluster_id }}"
-      delegate_to: "{{ __bootstrap_plan.first.host }}"
+      delegate_to: "{{ __bootstrap_plan.first.host | default(inventory_hostname) }}"
       run_once: true
-      when: bootstrap_autolock | bool
+      when: lookup('quorate.swarm.setting', 'bootstrap_autolock') | bool
 
     - name: Save the key with an escrow task file
       ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
       vars:
         __unlock_key_escrow_step: save
-      when: bootstrap_autolock | bool
+      when: lookup('quorate.swarm.setting', 'bootstrap_autolock') | bool
 
     - name: Join the other managers
       ansible.builtin.include_role: &join

@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Recreate the missing objects
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
@@ -6,8 +9,8 @@
   vars:
     swarm_operation: bring_back
     swarm_creation:
-      objects: "{{ bring_back }}"
-      allow_other_swarm: "{{ bring_back_allow_other_swarm }}"
+      objects: "{{ lookup('quorate.swarm.setting', 'bring_back') }}"
+      allow_other_swarm: "{{ lookup('quorate.swarm.setting', 'bring_back_allow_other_swarm') }}"
 
 - name: Check the applications
   ansible.builtin.include_role:

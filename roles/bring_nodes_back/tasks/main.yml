@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: List the hosts outside the play that are reached by delegation
   ansible.builtin.set_fact:
     __swarm_delegates: >- # noqa var-naming[no-role-prefix]
@@ -16,7 +19,7 @@
     __swarm_also_gather: [applications, overlay] # noqa var-naming[no-role-prefix] -- for the final check
 
 - name: Send tasks back to their data
-  when: bring_nodes_back_send_back | length > 0
+  when: lookup('quorate.swarm.setting', 'bring_nodes_back_send_back') | length > 0
   block:
     - name: Locate the data of the tasks
       ansible.builtin.include_role:

@@ -15,9 +15,10 @@
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: copy
+    rolespec_validate: false
   vars:
-    swarm_copied: "{{ copy_archive_archive }}"
-    __swarm_copied_checksum: "{{ copy_archive_checksum | default('') }}"
+    swarm_copied: "{{ lookup('quorate.swarm.setting', 'copy_archive_archive') }}"
+    __swarm_copied_checksum: "{{ lookup('quorate.swarm.setting', 'copy_archive_checksum') }}"
     swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
 
 - name: Report the result of each copy

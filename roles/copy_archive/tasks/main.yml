@@ -1,7 +1,10 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Verify the newest archive of this host
   quorate.swarm.swarm_backup_info:
-    archive: "{{ copy_archive_archive or omit }}"
+    archive: "{{ lookup('quorate.swarm.setting', 'copy_archive_archive') or omit }}"
     newest: 1
   register: __copy_archive_info
   ignore_unreachable: true
@@ -17,6 +20,7 @@
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: copy
+    rolespec_validate: false
   vars:
     swarm_copied: "{{ __copy_archive_plan.steps[inventory_hostname] }}"
     swarm_copy_plan: "{{ __copy_archive_plan.copies }}"

@@ -11,7 +11,7 @@
     availability: drain
     avoid: "{{ __drain_managers_targets | map(attribute='id') }}"
     shared_volumes: "{{ __drain_managers_plan.shared[item.id] }}"
-    allow_stranded: "{{ drain_managers_allow_stranded }}"
+    allow_stranded: "{{ lookup('quorate.swarm.setting', 'drain_managers_allow_stranded') }}"
   loop: "{{ __drain_managers_targets }}"
   loop_control: &label
     label: "{{ item.name }}"

@@ -1,12 +1,17 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Inspect the swarm
   ansible.builtin.import_tasks: look.yml
 
 - name: Move local data first
   ansible.builtin.include_tasks: move_data.yml
-  when: drain_managers_move_data | bool
+  when: lookup('quorate.swarm.setting', 'drain_managers_move_data') | bool
 
 # In check mode the data has not moved, so these tasks would refuse.
 - name: Drain the managers
   ansible.builtin.import_tasks: drain.yml
-  when: not (ansible_check_mode and drain_managers_move_data | bool and __swarm_moves.moves | length > 0)
+  when: >-
+    not (ansible_check_mode and lookup('quorate.swarm.setting', 'drain_managers_move_data') | bool
+    and __swarm_moves.moves | length > 0)

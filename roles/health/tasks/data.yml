@@ -5,7 +5,7 @@
     gather: [nodes, identity, workloads, data]
     settle_timeout: 0
   vars:
-    __swarm_answer_timeout: "{{ health_ask_timeout }}"
+    __swarm_answer_timeout: "{{ lookup('quorate.swarm.setting', 'health_ask_timeout') }}"
   register: __health_volumes
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the other checks report a host that cannot answer

@@ -3,10 +3,10 @@
   quorate.swarm.swarm_info:
     gather: >-
       {{ ['nodes', 'disk', 'addresses', 'start', 'errors', 'ports', 'clock', 'applications', 'overlay']
-         + (['tasks'] if health_managers_drained | bool else []) }}
-    settle_timeout: "{{ [30, health_ask_timeout | int // 2] | min }}"
+         + (['tasks'] if lookup('quorate.swarm.setting', 'health_managers_drained') | bool else []) }}
+    settle_timeout: "{{ [30, lookup('quorate.swarm.setting', 'health_ask_timeout') | int // 2] | min }}"
   vars:
-    __swarm_answer_timeout: "{{ health_ask_timeout }}"
+    __swarm_answer_timeout: "{{ lookup('quorate.swarm.setting', 'health_ask_timeout') }}"
   register: __health_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported with its swarm
@@ -20,11 +20,11 @@
 - name: Run the follow-up queries
   ansible.builtin.include_tasks: more.yml
   when: __health_plan.more
-  run_once: "{{ not __health_plan.more }}" # skip once, not once per host of a large inventory
+  run_once: "{{ not __health_plan.more | default(false) }}" # skip once, not once per host of a large inventory
 
 - name: List the archives
   quorate.swarm.swarm_backup_info:
-    level: "{{ health_backup_level }}"
+    level: "{{ lookup('quorate.swarm.setting', 'health_backup_level') }}"
   delegate_to: "{{ lookup('quorate.swarm.setting', 'health_archives_on') or inventory_hostname }}"
   become: "{{ lookup('quorate.swarm.setting', 'health_archives_on') != 'localhost' }}"
   register: __health_archives

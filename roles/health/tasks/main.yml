@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Load the keys of an escrow task file
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
@@ -7,8 +10,8 @@
 
 - name: Repair unreachable managers
   ansible.builtin.include_tasks: remedy.yml
-  when: health_remedy != 'none'
-  run_once: "{{ health_remedy == 'none' }}"
+  when: lookup('quorate.swarm.setting', 'health_remedy') != 'none'
+  run_once: "{{ lookup('quorate.swarm.setting', 'health_remedy') == 'none' }}"
 
 - name: Check the data backups
   ansible.builtin.include_tasks: data.yml

@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Load the keys of an escrow task file
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
@@ -22,33 +25,37 @@
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
+        rolespec_validate: false
       vars:
-        swarm_fetched: "{{ history_compared_with }}"
+        swarm_fetched: "{{ lookup('quorate.swarm.setting', 'history_compared_with') }}"
         swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
-      when: history_compared_with | length > 0
+      when: lookup('quorate.swarm.setting', 'history_compared_with') | length > 0
 
     - name: Record the path of that archive
       ansible.builtin.set_fact:
         __history_other: "{{ swarm_archive_here }}"
         __history_other_taken: "{{ __swarm_archive_taken }}"
-      when: history_compared_with | length > 0
+      when: lookup('quorate.swarm.setting', 'history_compared_with') | length > 0
 
     - name: Fetch the archive to read
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
+        rolespec_validate: false
       vars:
         swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
-      when: swarm_archive | default('') | length > 0
+      when: lookup('quorate.swarm.setting', 'swarm_archive') | length > 0
 
     - name: Read the history
       quorate.swarm.swarm_history:
-        archive: "{{ swarm_archive_here.path if swarm_archive | default('') | length > 0 else omit }}"
-        compared_with: "{{ __history_other.path if history_compared_with | length > 0 else omit }}"
-        objects: "{{ history_objects }}"
-        since: "{{ history_since }}"
-        show_fields: "{{ history_show_fields }}"
-        newest: "{{ history_newest }}"
+        archive: >-
+          {{ swarm_archive_here.path if lookup('quorate.swarm.setting', 'swarm_archive') | length > 0 else omit }}
+        compared_with: >-
+          {{ __history_other.path if lookup('quorate.swarm.setting', 'history_compared_with') | length > 0 else omit }}
+        objects: "{{ lookup('quorate.swarm.setting', 'history_objects') }}"
+        since: "{{ lookup('quorate.swarm.setting', 'history_since') }}"
+        show_fields: "{{ lookup('quorate.swarm.setting', 'history_show_fields') }}"
+        newest: "{{ lookup('quorate.swarm.setting', 'history_newest') }}"
         escrow_cluster_id: "{{ __history_plan.steps[inventory_hostname] }}"
       register: __history_log
       ignore_unreachable: true
@@ -58,7 +65,7 @@
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: forget
-      when: swarm_archive | default('') | length > 0
+      when: lookup('quorate.swarm.setting', 'swarm_archive') | length > 0
 
     - name: Remove the temporary copy of the compared archive
       ansible.builtin.include_role:
@@ -84,4 +91,4 @@
   vars:
     ansible_become: false
   run_once: true
-  when: history_file | length > 0
+  when: lookup('quorate.swarm.setting', 'history_file') | length > 0

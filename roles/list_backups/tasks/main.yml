@@ -1,7 +1,10 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: List the archives of each manager
   quorate.swarm.swarm_archive_info:
-    inspect: "{{ list_backups_inspect }}"
+    inspect: "{{ lookup('quorate.swarm.setting', 'list_backups_inspect') }}"
   register: __list_backups_local
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report names each place that was not read
@@ -26,11 +29,11 @@
 - name: List the copies of archives
   quorate.swarm.swarm_archive_info:
     place: "{{ item.entry.place }}"
-    inspect: "{{ list_backups_inspect }}"
+    inspect: "{{ lookup('quorate.swarm.setting', 'list_backups_inspect') }}"
   loop: "{{ __list_backups_plan.queries[inventory_hostname] }}"
   loop_control:
     label: "{{ item.label }}"
-  delegate_to: "{{ item.host }}"
+  delegate_to: "{{ item.host | default(inventory_hostname) }}"
   become: "{{ item.entry.become | default(omit) }}"
   register: __list_backups_copied
   ignore_unreachable: true
@@ -38,7 +41,7 @@
 
 - name: List the recovery points
   quorate.swarm.swarm_recovery_point_info:
-    inspect: "{{ list_backups_inspect }}"
+    inspect: "{{ lookup('quorate.swarm.setting', 'list_backups_inspect') }}"
   register: __list_backups_points
   when: inventory_hostname in __list_backups_plan.readers
 

@@ -3,7 +3,6 @@ maintain_engine_version: ""
 maintain_packages: engine
 maintain_reboot: needed
 maintain_tasks: ""
-maintain_handlers: ""
 maintain_workers_at_a_time: "1"
 maintain_pause_after: 0
 maintain_minutes: 0

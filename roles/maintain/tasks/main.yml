@@ -1,14 +1,22 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Load the keys of an escrow task file
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
+
+# A single manager is healthy, but maintaining it is an outage.
+- name: Choose the required fault tolerance
+  ansible.builtin.set_fact:
+    __maintain_fault_tolerance: "{{ lookup('quorate.swarm.setting', 'health_fault_tolerance', default=1) }}"
+  run_once: true
 
 - name: Check the health of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.health
     tasks_from: judge
   vars:
-    # A single manager is healthy, but maintaining it is an outage.
-    __health_fault_tolerance_fixed: "{{ health_fault_tolerance | default(1) }}"
+    __health_fault_tolerance_fixed: "{{ __maintain_fault_tolerance }}"
 
 - name: List the available package upgrades
   quorate.swarm.swarm_info:
@@ -18,21 +26,23 @@
   timeout: 600
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the plan leaves such a host out
-  when: maintain_packages == 'all' or maintain_engine_version | string | length > 0
+  when: >-
+    lookup('quorate.swarm.setting', 'maintain_packages') == 'all'
+    or lookup('quorate.swarm.setting', 'maintain_engine_version') | string | length > 0
 
 - name: Validate maintain_tasks
   any_errors_fatal: true
-  when: maintain_tasks | length > 0
+  when: lookup('quorate.swarm.setting', 'maintain_tasks') | length > 0
   block:
     - name: Load the custom tasks without running them
       ansible.builtin.include_tasks:
-        file: "{{ maintain_tasks | realpath }}"
+        file: "{{ lookup('quorate.swarm.setting', 'maintain_tasks') | realpath }}"
         apply:
           when: false
 
     - name: Check that the notified handlers exist
       quorate.swarm.swarm_handlers:
-        tasks_file: "{{ maintain_tasks | realpath }}"
+        tasks_file: "{{ lookup('quorate.swarm.setting', 'maintain_tasks') | realpath }}"
       run_once: true
 
 - name: Decide which nodes are maintained, and in which order
@@ -47,7 +57,7 @@
   run_once: true
   when:
     - __maintain_plan.nodes | length > 0
-    - not (maintain_confirmed | bool or ansible_check_mode)
+    - not (lookup('quorate.swarm.setting', 'maintain_confirmed') | bool or ansible_check_mode)
 
 - name: Resume the nodes that an earlier run left in maintenance
   ansible.builtin.include_tasks: round.yml
@@ -63,6 +73,7 @@
     - name: Back up one manager of each swarm
       ansible.builtin.include_role:
         name: quorate.swarm.backup
+        rolespec_validate: false
       vars:
         backup_method: hot # every engine is stopped once, and not twice
   rescue:
@@ -169,7 +180,8 @@
 - name: Rebalance the uneven services
   ansible.builtin.include_role:
     name: quorate.swarm.rebalance
+    rolespec_validate: false
   vars:
     rebalance_services: ["*"]
   when: __maintain_report.rebalance
-  run_once: "{{ not __maintain_report.rebalance }}" # skipped once, not for each host
+  run_once: "{{ not __maintain_report.rebalance | default(false) }}" # skipped once, not for each host

@@ -24,7 +24,7 @@
         run: "{{ __maintain_plan.run }}"
         together: "{{ __maintain_node.together }}"
         shared_volumes: "{{ __maintain_node.shared }}"
-        allow_outage: "{{ maintain_allow_outage }}"
+        allow_outage: "{{ lookup('quorate.swarm.setting', 'maintain_allow_outage') }}"
       register: __maintain_begun
       delegate_to: "{{ __maintain_node.through }}"
 
@@ -36,8 +36,8 @@
       when: __maintain_node.packages | length > 0
 
     - name: Run the custom tasks
-      ansible.builtin.include_tasks: "{{ maintain_tasks | realpath }}"
-      when: maintain_tasks | length > 0
+      ansible.builtin.include_tasks: "{{ lookup('quorate.swarm.setting', 'maintain_tasks') | realpath }}"
+      when: lookup('quorate.swarm.setting', 'maintain_tasks') | length > 0
 
     - name: Run the handlers of these tasks
       ansible.builtin.meta: flush_handlers

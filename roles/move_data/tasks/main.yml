@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Inspect the swarm
   ansible.builtin.import_tasks: look.yml
 

@@ -26,7 +26,7 @@
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
     __bring_nodes_back_host_fixed: "{{ __move_manager_host }}"
     __bring_nodes_back_join_fixed: false
-    bring_nodes_back_worker_timeout: "{{ move_manager_worker_timeout }}"
+    bring_nodes_back_worker_timeout: "{{ lookup('quorate.swarm.setting', 'move_manager_worker_timeout') }}"
 
 - name: Verify the move
   quorate.swarm.swarm_plan:

@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: List the hosts outside the play that are reached by delegation
   ansible.builtin.set_fact:
     __swarm_delegates: >- # noqa var-naming[no-role-prefix]

@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Decide which programs each host needs
   quorate.swarm.swarm_plan:
     operation: prepare
@@ -10,9 +13,9 @@
     method: "{{ lookup('quorate.swarm.setting', 'prepare_method') }}"
     programs: "{{ __prepare_plan.steps[inventory_hostname] + lookup('quorate.swarm.setting', 'prepare_programs') }}"
     recommended_programs: "{{ ['rsync'] if inventory_hostname in __prepare_plan.may_move_data else [] }}"
-    wheels: "{{ prepare_wheels | default(omit, true) }}"
-    restic_source: "{{ prepare_restic | default(omit, true) }}"
-    restic_sha256: "{{ prepare_restic_sha256 | default(omit, true) }}"
+    wheels: "{{ lookup('quorate.swarm.setting', 'prepare_wheels') | default(omit, true) }}"
+    restic_source: "{{ lookup('quorate.swarm.setting', 'prepare_restic') | default(omit, true) }}"
+    restic_sha256: "{{ lookup('quorate.swarm.setting', 'prepare_restic_sha256') | default(omit, true) }}"
   register: __prepare_installed
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report names every host that is not ready

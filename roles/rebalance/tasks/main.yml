@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Inspect the swarm
   ansible.builtin.import_tasks: look.yml
 
@@ -10,9 +13,11 @@
 
 - name: Move local data first
   ansible.builtin.include_tasks: move_data.yml
-  when: rebalance_move_data | bool
+  when: lookup('quorate.swarm.setting', 'rebalance_move_data') | bool
 
 # In check mode the data has not moved, so these tasks would refuse.
 - name: Rebalance the services
   ansible.builtin.import_tasks: rebalance.yml
-  when: not (ansible_check_mode and rebalance_move_data | bool and __swarm_moves.moves | length > 0)
+  when: >-
+    not (ansible_check_mode and lookup('quorate.swarm.setting', 'rebalance_move_data') | bool
+    and __swarm_moves.moves | length > 0)

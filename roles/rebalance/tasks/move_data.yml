@@ -2,7 +2,7 @@
 - name: List the chosen services
   quorate.swarm.swarm_rebalance:
     services: "{{ lookup('quorate.swarm.setting', 'rebalance_services') }}"
-    labels: "{{ rebalance_labels }}"
+    labels: "{{ lookup('quorate.swarm.setting', 'rebalance_labels') }}"
     allow_empty_volumes: true
   check_mode: true
   changed_when: false

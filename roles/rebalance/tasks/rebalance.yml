@@ -2,9 +2,9 @@
 - name: Rebalance the services of each swarm
   quorate.swarm.swarm_rebalance:
     services: "{{ lookup('quorate.swarm.setting', 'rebalance_services') }}"
-    labels: "{{ rebalance_labels }}"
-    method: "{{ rebalance_method }}"
-    minimum_moves: "{{ rebalance_minimum_moves }}"
+    labels: "{{ lookup('quorate.swarm.setting', 'rebalance_labels') }}"
+    method: "{{ lookup('quorate.swarm.setting', 'rebalance_method') }}"
+    minimum_moves: "{{ lookup('quorate.swarm.setting', 'rebalance_minimum_moves') }}"
   register: __rebalance_outcome
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms

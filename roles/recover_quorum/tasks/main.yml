@@ -1,5 +1,8 @@
 ---
 # What to do is decided in plugins/plugin_utils/plans/recover_quorum.py, which documents the fields of each plan.
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: List the hosts outside the play that are reached by delegation
   ansible.builtin.set_fact:
     __swarm_delegates: >- # noqa var-naming[no-role-prefix]
@@ -38,14 +41,14 @@
     preview: true
     escrow_cluster_id: "{{ __recover_quorum_chosen.cluster_id }}"
     host_storage: &storage "{{ __recover_quorum_chosen.storage.values() | list + __swarm_hosts.storage }}"
-    move_address: "{{ recover_quorum_move_address }}"
+    move_address: "{{ lookup('quorate.swarm.setting', 'recover_quorum_move_address') }}"
     advertise_address: "{{ __recover_quorum_chosen.network.advertise_address }}"
     listen_address: "{{ __recover_quorum_chosen.network.listen_address }}"
     data_path_address: "{{ __recover_quorum_chosen.network.data_path_address }}"
     settle_timeout: 0
   check_mode: true
   register: __recover_quorum_preview
-  delegate_to: "{{ __recover_quorum_chosen.survivor or inventory_hostname }}"
+  delegate_to: "{{ __recover_quorum_chosen.survivor | default(inventory_hostname, true) }}"
   run_once: true
   when: __recover_quorum_chosen.survivor | length > 0
 
@@ -55,9 +58,9 @@
     tasks_from: preview_return
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
     __bring_nodes_back_host_fixed: "{{ __recover_quorum_chosen.preview_on }}"
-    __bring_nodes_back_join_fixed: "{{ recover_quorum_join }}"
+    __bring_nodes_back_join_fixed: "{{ lookup('quorate.swarm.setting', 'recover_quorum_join') }}"
     __bring_nodes_back_skip_start_fixed: "{{ __swarm_wake.skip_start }}"
-    bring_nodes_back_worker_timeout: "{{ recover_quorum_worker_timeout }}"
+    bring_nodes_back_worker_timeout: "{{ lookup('quorate.swarm.setting', 'recover_quorum_worker_timeout') }}"
   when: __recover_quorum_chosen.preview_on | length > 0
 
 - name: Plan the quorum recovery # fails here if there is work, unless recover_quorum_confirmed
@@ -94,14 +97,14 @@
         escrow_cluster_id: "{{ __recover_quorum_plan.cluster_id }}"
         down_managers: "{{ __recover_quorum_plan.fenced }}"
         host_storage: *storage
-        move_address: "{{ recover_quorum_move_address }}"
+        move_address: "{{ lookup('quorate.swarm.setting', 'recover_quorum_move_address') }}"
         advertise_address: "{{ __recover_quorum_plan.network.advertise_address }}"
         listen_address: "{{ __recover_quorum_plan.network.listen_address }}"
         data_path_address: "{{ __recover_quorum_plan.network.data_path_address }}"
         keep_parked: true # until the other nodes are back
         settle_timeout: 0 # no election can be running: all others who could vote are stopped or lost
       register: __recover_quorum_result
-      delegate_to: "{{ __recover_quorum_plan.force_on or inventory_hostname }}"
+      delegate_to: "{{ __recover_quorum_plan.force_on | default(inventory_hostname, true) }}"
       run_once: true # so that a failure ends the run for all hosts
   always:
     - name: Start the engine of each other survivor again # fewer than a majority: they follow the recovered one
@@ -109,7 +112,7 @@
         state: started
         drained: true # overlay networks are unavailable until it has followed
       loop: "{{ __recover_quorum_plan.stop }}"
-      delegate_to: "{{ item }}"
+      delegate_to: "{{ item | default(inventory_hostname) }}"
       run_once: true # when a task with run_once has failed, no other host comes here
       ignore_errors: true # noqa ignore-errors -- one with a damaged state joins again, or is named in the report
 
@@ -119,10 +122,10 @@
     tasks_from: bring_nodes_back
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
     __bring_nodes_back_host_fixed: "{{ __recover_quorum_plan.through }}"
-    __bring_nodes_back_join_fixed: "{{ recover_quorum_join }}"
+    __bring_nodes_back_join_fixed: "{{ lookup('quorate.swarm.setting', 'recover_quorum_join') }}"
     __bring_nodes_back_skip_start_fixed: "{{ __recover_quorum_plan.skip_start }}"
-    bring_nodes_back_return_timeout: "{{ recover_quorum_return_timeout }}"
-    bring_nodes_back_worker_timeout: "{{ recover_quorum_worker_timeout }}"
+    bring_nodes_back_return_timeout: "{{ lookup('quorate.swarm.setting', 'recover_quorum_return_timeout') }}"
+    bring_nodes_back_worker_timeout: "{{ lookup('quorate.swarm.setting', 'recover_quorum_worker_timeout') }}"
   when: __recover_quorum_plan.through | length > 0
 
 - name: Start the standalone containers of the other survivors, and heal a node that stays down

@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Inspect every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, volumes, start, applications, overlay]
@@ -26,7 +29,7 @@
           Could not rejoin {{ __rejoin_manager_host }}: it does not reach {{ __rejoin_manager_plan.through.host }} at
           {{ __rejoin_manager_plan.through.address }}, so it could not join again. Nothing was changed. Repair the
           network first.
-      delegate_to: "{{ __rejoin_manager_host }}"
+      delegate_to: "{{ __rejoin_manager_host or inventory_hostname }}"
       run_once: true
       check_mode: false
 
@@ -52,7 +55,7 @@
       loop_control:
         label: "{{ item.name }}"
       register: __rejoin_manager_demoted
-      delegate_to: "{{ __rejoin_manager_plan.through.host }}"
+      delegate_to: "{{ __rejoin_manager_plan.through.host | default(inventory_hostname) }}"
       run_once: true
       ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
@@ -81,7 +84,7 @@
       quorate.swarm.swarm_hold:
         node: "{{ __swarm_finish.release }}"
         state: absent
-      delegate_to: "{{ __rejoin_manager_plan.through.host }}"
+      delegate_to: "{{ __rejoin_manager_plan.through.host | default(inventory_hostname) }}"
       run_once: true
       when: __swarm_finish.release | default('') | length > 0
 

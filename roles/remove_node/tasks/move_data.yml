@@ -27,7 +27,7 @@
     name: quorate.swarm.move_data
     tasks_from: apply.yml
   vars:
-    __move_data_confirmed_fixed: "{{ remove_node_confirmed }}"
+    __move_data_confirmed_fixed: "{{ lookup('quorate.swarm.setting', 'remove_node_confirmed') }}"
 
 - name: Inspect the swarm again
   ansible.builtin.import_tasks: look.yml

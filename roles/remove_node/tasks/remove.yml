@@ -12,12 +12,12 @@
       quorate.swarm.swarm_node: &drain
         node: "{{ item.id }}"
         availability: drain
-        allow_stranded: "{{ remove_node_allow_stranded }}"
+        allow_stranded: "{{ lookup('quorate.swarm.setting', 'remove_node_allow_stranded') }}"
         shared_volumes: "{{ __remove_node_plan.shared_volumes }}"
       loop: "{{ __remove_node_plan.drain }}"
       loop_control: &label
         label: "{{ item.name }}"
-      delegate_to: "{{ __remove_node_plan.through }}"
+      delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
       check_mode: true
       changed_when: false
@@ -27,7 +27,8 @@
         state: absent
         cluster_id: "{{ __remove_node_plan.cluster_id }}"
         force: true
-      delegate_to: "{{ __remove_node_plan.host or __remove_node_plan.through }}"
+      delegate_to: >-
+        {{ __remove_node_plan.host | default('') or __remove_node_plan.through | default(inventory_hostname) }}
       run_once: true
       check_mode: true
       changed_when: false
@@ -43,7 +44,7 @@
       quorate.swarm.swarm_node: *drain
       loop: "{{ __remove_node_plan.drain }}"
       loop_control: *label
-      delegate_to: "{{ __remove_node_plan.through }}"
+      delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
 
     - name: Demote the manager
@@ -54,7 +55,7 @@
       loop_control:
         label: "{{ item.name }}"
       register: __remove_node_demoted
-      delegate_to: "{{ __remove_node_plan.through }}"
+      delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
       ignore_errors: true # noqa ignore-errors -- the planner handles failures
 

@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Gather the state of every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, applications, overlay]
@@ -26,7 +29,7 @@
 
     - name: Rotate the root CA and the join tokens
       quorate.swarm.swarm_ca:
-        older_than: "{{ renew_trust_older_than }}"
+        older_than: "{{ lookup('quorate.swarm.setting', 'renew_trust_older_than') }}"
       register: __renew_trust_made
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- reported with the other swarms
@@ -86,6 +89,7 @@
     - name: Back up every swarm with its new keys
       ansible.builtin.include_role:
         name: quorate.swarm.backup
+        rolespec_validate: false
       when: __renew_trust_archives.backup
 
 - name: Check the applications

@@ -1,5 +1,8 @@
 ---
 # What to do is decided in plugins/plugin_utils/plans/repair.py, which documents the fields of each plan.
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Diagnose the hosts, and plan the repair
   ansible.builtin.import_tasks: plan.yml
 
@@ -19,7 +22,7 @@
         tasks_from: bring_nodes_back
       vars: # noqa var-naming[no-role-prefix] -- options of the plan
         __bring_nodes_back_host_fixed: "{{ __repair_plan.home }}"
-        __bring_nodes_back_lost_managers_fixed: "{{ repair_lost_managers }}"
+        __bring_nodes_back_lost_managers_fixed: "{{ lookup('quorate.swarm.setting', 'repair_lost_managers') }}"
 
     - name: Verify the rescued manager, and clean up after an interrupted run
       quorate.swarm.swarm_repair:
@@ -41,6 +44,7 @@
     - name: Back up the repaired swarm
       ansible.builtin.include_role:
         name: quorate.swarm.backup
+        rolespec_validate: false
       vars:
         backup_method: hot
         __backup_cluster_id_fixed: "{{ __repair_plan.choice.cluster_id }}"

@@ -7,7 +7,7 @@
 - name: Repair the files of the manager
   quorate.swarm.swarm_repair:
     <<: &of_host
-      task_database_limit: "{{ repair_task_database_limit }}"
+      task_database_limit: "{{ lookup('quorate.swarm.setting', 'repair_task_database_limit') }}"
       advertise_address: "{{ __repair_host.advertise_address }}"
       listen_address: "{{ __repair_host.listen_address }}"
       data_path_address: "{{ __repair_host.data_path_address }}"
@@ -50,7 +50,7 @@
   quorate.swarm.swarm_repair:
     <<: *of_host
     escrow_cluster_id: "{{ __repair_plan.choice.cluster_id }}"
-    allow_dropping_committed: "{{ repair_allow_dropping_committed }}"
+    allow_dropping_committed: "{{ lookup('quorate.swarm.setting', 'repair_allow_dropping_committed') }}"
     force_new_cluster: "{{ __repair_plan.choice.force }}"
     down_managers: "{{ __repair_plan.fenced }}"
     host_storage: "{{ __swarm_hosts.storage }}"

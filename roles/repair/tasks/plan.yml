@@ -18,7 +18,7 @@
 
 - name: Diagnose the swarm state
   quorate.swarm.swarm_repair:
-    task_database_limit: "{{ repair_task_database_limit }}"
+    task_database_limit: "{{ lookup('quorate.swarm.setting', 'repair_task_database_limit') }}"
     escrow_cluster_id: "{{ __repair_begin.hosts[inventory_hostname].keys_of }}"
     unlock_keys: "{{ omit if __repair_begin.hosts[inventory_hostname].keys_of else [] }}"
   check_mode: true
@@ -52,7 +52,7 @@
     escrow_cluster_id: "{{ __repair_selected.choice.cluster_id }}"
   check_mode: true
   register: __repair_identified
-  delegate_to: "{{ __repair_selected.issuer or inventory_hostname }}"
+  delegate_to: "{{ __repair_selected.issuer | default(inventory_hostname, true) }}"
   run_once: true
   when: __repair_selected.issuer | length > 0
 
@@ -68,16 +68,18 @@
   quorate.swarm.swarm_repair:
     preview: true
     force_new_cluster: "{{ __repair_selected.choice.force }}"
-    task_database_limit: "{{ repair_task_database_limit }}"
+    task_database_limit: "{{ lookup('quorate.swarm.setting', 'repair_task_database_limit') }}"
     host_storage: "{{ __swarm_hosts.storage }}"
     escrow_cluster_id: "{{ __repair_selected.choice.cluster_id }}"
   check_mode: true
   register: __repair_preview
-  delegate_to: "{{ __repair_selected.choice.alone or inventory_hostname }}"
+  delegate_to: "{{ __repair_selected.choice.alone | default(inventory_hostname, true) }}"
   run_once: true
   when:
     - __repair_selected.choice.alone | length > 0
-    - __repair_selected.choice.force or ansible_check_mode or not repair_confirmed | bool
+    - >-
+      __repair_selected.choice.force or ansible_check_mode
+      or not lookup('quorate.swarm.setting', 'repair_confirmed') | bool
 
 - name: Plan the repair # fails here unless it is repair_confirmed
   quorate.swarm.swarm_plan:

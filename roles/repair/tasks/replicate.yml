@@ -50,6 +50,7 @@
 - name: Rejoin each manager whose raft store is damaged
   ansible.builtin.include_role:
     name: quorate.swarm.rejoin_manager
+    rolespec_validate: false
   vars:
     rejoin_manager_host: "{{ __repair_rejoined }}" # the role requires it
     __rejoin_manager_host_fixed: "{{ __repair_rejoined }}"

@@ -10,7 +10,7 @@
 
 - name: Repair the worker
   quorate.swarm.swarm_repair:
-    task_database_limit: "{{ repair_task_database_limit }}"
+    task_database_limit: "{{ lookup('quorate.swarm.setting', 'repair_task_database_limit') }}"
     advertise_address: "{{ __repair_host.advertise_address }}"
     listen_address: "{{ __repair_host.listen_address }}"
     data_path_address: "{{ __repair_host.data_path_address }}"

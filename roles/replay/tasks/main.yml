@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Recreate the objects of the archive
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
@@ -6,11 +9,11 @@
   vars:
     swarm_operation: replay
     swarm_creation:
-      objects: "{{ replay_only }}"
+      objects: "{{ lookup('quorate.swarm.setting', 'replay_only') }}"
       everything: true
       allow_other_swarm: true
       but: "{{ lookup('quorate.swarm.setting', 'replay_except') }}"
-      start: "{{ replay_start }}"
+      start: "{{ lookup('quorate.swarm.setting', 'replay_start') }}"
       with_data: true
 
 - name: Check the applications

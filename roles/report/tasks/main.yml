@@ -1,7 +1,11 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Check the health of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.health
+    rolespec_validate: false
   vars:
     __health_fail_on_fixed: never
 
@@ -35,10 +39,11 @@
     dest: "{{ lookup('quorate.swarm.setting', 'report_directory') }}/quorate-swarm.{{ item }}"
     mode: "0644"
   loop: [html, md]
-  delegate_to: "{{ report_host }}"
+  delegate_to: "{{ lookup('quorate.swarm.setting', 'report_host') }}"
   vars:
     # Never escalate on the controller, whatever the inventory says: a job runner is not root, and need not be.
     ansible_become: >-
-      {{ report_host != 'localhost' and hostvars[report_host].ansible_become | default(true) | bool }}
+      {{ lookup('quorate.swarm.setting', 'report_host') != 'localhost'
+         and hostvars[lookup('quorate.swarm.setting', 'report_host')].ansible_become | default(true) | bool }}
   diff: false
   run_once: true

@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: List the hosts outside the play that are reached by delegation
   ansible.builtin.set_fact:
     __swarm_delegates: >- # noqa var-naming[no-role-prefix]
@@ -58,6 +61,7 @@
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
+        rolespec_validate: false
       vars:
         swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
         swarm_fetched_point: "{{ __restore_point.archive | default('') }}"
@@ -74,8 +78,8 @@
         __bring_nodes_back_host_fixed: "{{ __restore_begin.host }}"
         __bring_nodes_back_successors_fixed: "{{ __restore_compare.successors }}"
         __bring_nodes_back_settings_fixed: "{{ __restore_compare.merged }}"
-        __bring_nodes_back_join_fixed: "{{ restore_join }}"
-        bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
+        __bring_nodes_back_join_fixed: "{{ lookup('quorate.swarm.setting', 'restore_join') }}"
+        bring_nodes_back_worker_timeout: "{{ lookup('quorate.swarm.setting', 'restore_worker_timeout') }}"
         __swarm_late_data: "{{ __restore_plan.late.steps }}"
       when: __restore_plan.through | length > 0
   always:

@@ -15,7 +15,9 @@
         archive: "{{ __restore_path }}"
         level: "{{ __restore_begin.level }}"
         read_specs: "{{ __restore_begin.read_specs }}"
-        at: "{{ restore_at if restore_at and __restore_begin.read_specs else omit }}"
+        at: >-
+          {{ lookup('quorate.swarm.setting', 'restore_at') if lookup('quorate.swarm.setting', 'restore_at')
+             and __restore_begin.read_specs else omit }}
         escrow_cluster_id: "{{ __restore_begin.keys_of }}"
       register: __restore_archive
 
@@ -30,7 +32,7 @@
         archive: "{{ __restore_path }}"
         level: raft
         read_specs: true
-        at: "{{ restore_at or omit }}"
+        at: "{{ lookup('quorate.swarm.setting', 'restore_at') or omit }}"
         escrow_cluster_id: "{{ __restore_compare.cluster_id }}"
       register: __restore_store
       failed_when: false # a running swarm gets its nodes back even if the archive cannot be opened
@@ -45,18 +47,18 @@
     - name: Verify the archive, the unlock key and this host
       quorate.swarm.swarm_restore: &restore
         archive: "{{ __restore_path }}"
-        at: "{{ restore_at or omit }}"
+        at: "{{ lookup('quorate.swarm.setting', 'restore_at') or omit }}"
         escrow_cluster_id: "{{ __restore_compare.cluster_id }}"
-        replace_state: "{{ restore_replace_state }}"
-        allow_other_cluster: "{{ restore_allow_other_cluster }}"
-        allow_missing_manifest: "{{ restore_allow_missing_manifest }}"
-        allow_engine_downgrade: "{{ restore_allow_engine_downgrade }}"
-        reissue_certificate: "{{ restore_reissue_certificate }}"
+        replace_state: "{{ lookup('quorate.swarm.setting', 'restore_replace_state') }}"
+        allow_other_cluster: "{{ lookup('quorate.swarm.setting', 'restore_allow_other_cluster') }}"
+        allow_missing_manifest: "{{ lookup('quorate.swarm.setting', 'restore_allow_missing_manifest') }}"
+        allow_engine_downgrade: "{{ lookup('quorate.swarm.setting', 'restore_allow_engine_downgrade') }}"
+        reissue_certificate: "{{ lookup('quorate.swarm.setting', 'restore_reissue_certificate') }}"
         host_storage: "{{ __restore_compare.storage or __restore_begin.storage }}"
         hostnames: "{{ __restore_compare.hostnames }}"
         lost_nodes: "{{ __restore_compare.lost_nodes }}"
         keep_parked: true # until the other nodes are back
-        move_address: "{{ restore_move_address }}"
+        move_address: "{{ lookup('quorate.swarm.setting', 'restore_move_address') }}"
         advertise_address: "{{ __restore_begin.network.advertise_address }}"
         listen_address: "{{ __restore_begin.network.listen_address }}"
         data_path_address: "{{ __restore_begin.network.data_path_address }}"
@@ -86,8 +88,8 @@
     __bring_nodes_back_host_fixed: "{{ __restore_begin.host }}"
     __bring_nodes_back_successors_fixed: "{{ __restore_compare.successors }}"
     __bring_nodes_back_settings_fixed: "{{ __restore_compare.merged }}"
-    __bring_nodes_back_join_fixed: "{{ restore_join }}"
-    bring_nodes_back_worker_timeout: "{{ restore_worker_timeout }}"
+    __bring_nodes_back_join_fixed: "{{ lookup('quorate.swarm.setting', 'restore_join') }}"
+    bring_nodes_back_worker_timeout: "{{ lookup('quorate.swarm.setting', 'restore_worker_timeout') }}"
   when: __restore_compare.preview
 
 - name: Check that no other manager is alive # fails here unless restore_confirmed

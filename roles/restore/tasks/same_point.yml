@@ -3,7 +3,7 @@
 - name: Compare the running swarm with restore_at
   quorate.swarm.swarm_history:
     compared_with: "{{ hostvars[__restore_begin.host].swarm_archive_here.path }}"
-    compared_at: "{{ restore_at }}"
+    compared_at: "{{ lookup('quorate.swarm.setting', 'restore_at') }}"
     objects: [service, network, secret, config]
     escrow_cluster_id: "{{ __restore_compare.cluster_id }}"
   register: __restore_differences

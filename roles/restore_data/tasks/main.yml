@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: List the services, and the volumes of every node
   quorate.swarm.swarm_info:
     gather: [nodes, identity, workloads, data, applications, overlay]

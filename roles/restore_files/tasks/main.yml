@@ -1,9 +1,12 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Read the recovery point
   quorate.swarm.swarm_recovery_point:
     step: read
     with_retired: true
-    requested: ["{{ restore_files_source }}"]
+    requested: ["{{ lookup('quorate.swarm.setting', 'restore_files_source') }}"]
   register: __restore_files_point
   run_once: true
 
@@ -18,7 +21,7 @@
     snapshot: "{{ __restore_files_plan.chosen.snapshot }}"
     entry: "{{ __restore_files_plan.chosen.entry }}"
     paths: "{{ __restore_files_plan.paths }}"
-    max_entries: "{{ restore_files_max_entries }}"
+    max_entries: "{{ lookup('quorate.swarm.setting', 'restore_files_max_entries') }}"
   delegate_to: localhost
   become: false
   register: __restore_files_listed

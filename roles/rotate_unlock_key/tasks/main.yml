@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Rotate the key of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.swarm

@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Check for systemd, cron, the timer and the inventory
   ansible.builtin.stat:
     path: "{{ item }}"
@@ -6,13 +9,13 @@
   loop:
     - /run/systemd/system
     - /usr/bin/crontab
-    - /etc/systemd/system/{{ schedule_name }}.timer
-    - "{{ schedule_inventory }}"
+    - /etc/systemd/system/{{ lookup('quorate.swarm.setting', 'schedule_name') }}.timer
+    - "{{ lookup('quorate.swarm.setting', 'schedule_inventory') }}"
   register: __schedule_paths
 
 - name: Validate the calendar expression
   ansible.builtin.command:
-    argv: [systemd-analyze, calendar, "{{ schedule_calendar }}"]
+    argv: [systemd-analyze, calendar, "{{ lookup('quorate.swarm.setting', 'schedule_calendar') }}"]
   register: __schedule_calendar
   failed_when: false
   changed_when: false
@@ -67,7 +70,7 @@
       ansible.builtin.file:
         path: "{{ __schedule_step.lock }}"
         state: touch
-        owner: "{{ schedule_user }}"
+        owner: "{{ lookup('quorate.swarm.setting', 'schedule_user') }}"
         mode: "0600"
         access_time: preserve
         modification_time: preserve
@@ -85,7 +88,7 @@
 
     - name: Start the timer
       ansible.builtin.systemd_service:
-        name: "{{ schedule_name }}.timer"
+        name: "{{ lookup('quorate.swarm.setting', 'schedule_name') }}.timer"
         daemon_reload: "{{ __schedule_written is changed }}"
         enabled: true
         state: "{{ 'restarted' if __schedule_written is changed else 'started' }}"
@@ -93,8 +96,8 @@
 
     - name: Write the cron job
       ansible.builtin.cron:
-        name: "{{ schedule_name }}"
-        user: "{{ schedule_user }}"
+        name: "{{ lookup('quorate.swarm.setting', 'schedule_name') }}"
+        user: "{{ lookup('quorate.swarm.setting', 'schedule_user') }}"
         job: "{{ __schedule_step.job.job }}"
         minute: "{{ __schedule_step.job.minute }}"
         hour: "{{ __schedule_step.job.hour }}"
@@ -105,14 +108,14 @@
 
     - name: Stop the timer
       ansible.builtin.systemd_service:
-        name: "{{ schedule_name }}.timer"
+        name: "{{ lookup('quorate.swarm.setting', 'schedule_name') }}.timer"
         enabled: false
         state: stopped
       when: "'timer' in __schedule_step.removes"
 
     - name: Remove the units
       ansible.builtin.file:
-        path: "/etc/systemd/system/{{ schedule_name }}.{{ item }}"
+        path: "/etc/systemd/system/{{ lookup('quorate.swarm.setting', 'schedule_name') }}.{{ item }}"
         state: absent
       loop: [timer, service]
       when: "'timer' in __schedule_step.removes"
@@ -125,7 +128,7 @@
 
     - name: Remove the cron job
       ansible.builtin.cron:
-        name: "{{ schedule_name }}"
-        user: "{{ schedule_user }}"
+        name: "{{ lookup('quorate.swarm.setting', 'schedule_name') }}"
+        user: "{{ lookup('quorate.swarm.setting', 'schedule_user') }}"
         state: absent
       when: "'job' in __schedule_step.removes"

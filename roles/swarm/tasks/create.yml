@@ -65,11 +65,11 @@
           start: "{{ swarm_creation.start | default(true) }}"
           nodes: "{{ __swarm_plan.nodes }}"
           archive: "{{ swarm_archive_here.path if __swarm_plan.has_archive else omit }}"
-          archive_name: "{{ __swarm_archive_taken.name | default(swarm_archive) }}"
+          archive_name: "{{ __swarm_archive_taken.name | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}"
           allow_other_swarm: "{{ swarm_creation.allow_other_swarm }}"
           volumes: "{{ __swarm_plan.volumes }}"
           host_storage: "{{ __swarm_plan.host_storage }}"
-          allow_empty_volumes: "{{ swarm_allow_empty_volumes }}"
+          allow_empty_volumes: "{{ lookup('quorate.swarm.setting', 'swarm_allow_empty_volumes') }}"
           escrow_cluster_id: "{{ __swarm_plan.keys_of }}"
         but: "{{ swarm_creation.but | default([]) }}"
       register: __swarm_found

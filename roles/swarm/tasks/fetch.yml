@@ -29,7 +29,8 @@
       {{ swarm_fetched_point | default('')
          or swarm_fetched | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}
     cluster_ids: >-
-      {{ [swarm_archive_cluster_id] if swarm_archive_cluster_id | default('')
+      {{ [lookup('quorate.swarm.setting', 'swarm_archive_cluster_id')]
+         if lookup('quorate.swarm.setting', 'swarm_archive_cluster_id')
          else swarm_fetched_for if swarm_fetched_for is defined
          else __swarm_identities.results | default([]) | map(attribute='state_directory.cluster_id', default='')
               | select | unique | list }}

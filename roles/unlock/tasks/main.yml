@@ -1,4 +1,7 @@
 ---
+- name: Check the play and the options
+  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
 - name: Gather the state of every manager
   quorate.swarm.swarm_info:
     gather: [nodes, identity, containers, applications, overlay]

@@ -1,7 +1,4 @@
 --- # written from meta/argument_specs.yml by make generate
-unlock_key_escrow_file: ""
-unlock_key_escrow_vault_id: ""
-unlock_key_escrow_tasks: ""
 unlock_key_escrow_cluster_id: ""
 unlock_key_escrow_fingerprint: ""
 unlock_key_escrow_entry: {}

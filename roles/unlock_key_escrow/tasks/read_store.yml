@@ -7,12 +7,12 @@
   ansible.builtin.include_tasks: "{{ unlock_key_escrow_tasks | expanduser | realpath }}"
   vars:
     unlock_key_escrow_action: read
-  when: unlock_key_escrow_tasks is truthy
+  when: __unlock_key_escrow_tasks is truthy
 
 - name: Read the escrow
   quorate.swarm.swarm_unlock_key_escrow:
-    path: "{{ omit if unlock_key_escrow_tasks else lookup('quorate.swarm.setting', 'swarm_escrow_file') }}"
-    held: "{{ unlock_key_escrow_entries if unlock_key_escrow_tasks else omit }}"
+    path: "{{ omit if __unlock_key_escrow_tasks else lookup('quorate.swarm.setting', 'swarm_escrow_file') }}"
+    held: "{{ unlock_key_escrow_entries if __unlock_key_escrow_tasks else omit }}"
     cluster_id: "{{ unlock_key_escrow_cluster_id }}"
     fingerprint: "{{ unlock_key_escrow_fingerprint }}"
     return_keys: true

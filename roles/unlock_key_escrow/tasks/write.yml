@@ -7,13 +7,13 @@
   vars:
     unlock_key_escrow_cluster_id: "{{ unlock_key_escrow_entry.cluster_id | default('') }}"
     unlock_key_escrow_fingerprint: ""
-  when: unlock_key_escrow_tasks is truthy
+  when: __unlock_key_escrow_tasks is truthy
 
 - name: Put the key into the escrow
   quorate.swarm.swarm_unlock_key_escrow:
-    path: "{{ omit if unlock_key_escrow_tasks else lookup('quorate.swarm.setting', 'swarm_escrow_file') }}"
-    held: "{{ unlock_key_escrow_entries if unlock_key_escrow_tasks else omit }}"
-    vault_id: "{{ unlock_key_escrow_vault_id }}"
+    path: "{{ omit if __unlock_key_escrow_tasks else lookup('quorate.swarm.setting', 'swarm_escrow_file') }}"
+    held: "{{ unlock_key_escrow_entries if __unlock_key_escrow_tasks else omit }}"
+    vault_id: "{{ unlock_key_escrow_vault_id | default('') }}"
     entries: ["{{ unlock_key_escrow_entry }}"]
     cluster_id: "{{ unlock_key_escrow_entry.cluster_id | default('') }}"
     return_keys: true
@@ -32,7 +32,7 @@
     __unlock_key_escrow_written: "{{ __unlock_key_escrow_wanted.written[0] }}"
     unlock_key_escrow_cluster_id: "{{ __unlock_key_escrow_written.cluster_id }}"
   when:
-    - unlock_key_escrow_tasks is truthy
+    - __unlock_key_escrow_tasks is truthy
     - __unlock_key_escrow_wanted.written | length > 0
     - not ansible_check_mode
 

@@ -5,6 +5,7 @@
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
         tasks_from: fetch
+        rolespec_validate: false
       vars:
         swarm_fetched_from: "{{ inventory_hostname }}"
         swarm_fetched_point: "{{ '' if __verify_backup_points is skipped else swarm_fetched }}"
@@ -24,8 +25,8 @@
     - name: Verify the archive
       quorate.swarm.swarm_backup_info:
         archive: "{{ swarm_archive_here.path }}"
-        level: "{{ verify_backup_level }}"
-        at: "{{ verify_backup_at or omit }}"
+        level: "{{ lookup('quorate.swarm.setting', 'verify_backup_level') }}"
+        at: "{{ lookup('quorate.swarm.setting', 'verify_backup_at') or omit }}"
         escrow_cluster_id: "{{ __verify_backup_keys.escrow_cluster_id }}"
       register: __verify_backup_info
 

@@ -5,8 +5,10 @@
   register: __verify_backup_points
   run_once: true
   when: >-
-    verify_backup_data | bool or lookup('quorate.swarm.setting', 'verify_backup_data_select') | length > 0
-    or lookup('quorate.swarm.setting', 'swarm_recovery_point') != '' or verify_backup_read_parts | int != 0
+    lookup('quorate.swarm.setting', 'verify_backup_data') | bool
+    or lookup('quorate.swarm.setting', 'verify_backup_data_select') | length > 0
+    or lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
+    or lookup('quorate.swarm.setting', 'verify_backup_read_parts') | int != 0
     or lookup('quorate.swarm.setting', 'swarm_data_use_copy') != ''
 
 - name: List the archives
@@ -49,11 +51,11 @@
 - name: Read the next part of the whole repository
   quorate.swarm.swarm_recovery_point:
     step: read_part
-    parts: "{{ verify_backup_read_parts }}"
+    parts: "{{ lookup('quorate.swarm.setting', 'verify_backup_read_parts') }}"
   register: __verify_backup_part
   run_once: true
   ignore_errors: true # noqa ignore-errors -- likewise
-  when: verify_backup_read_parts | int != 0
+  when: lookup('quorate.swarm.setting', 'verify_backup_read_parts') | int != 0
 
 - name: Report which archives are good
   quorate.swarm.swarm_plan:

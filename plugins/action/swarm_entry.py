@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks how a play has called a role; documented as the module of the same name."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import check_keywords
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import (
+    host_variables_of_play,
+    wrapper_options,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import ENTRY, Settings, is_unanswered
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import options_of
+
+
+class ActionModule(ActionBase):
+    """Runs for each host, without a connection."""
+
+    _requires_connection = False
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
+        result: Json = super().run(tmp, task_vars)
+        self.validate_argument_spec(argument_spec={})
+        settings = CompatSettings.of(self, task_vars)
+        is_nested = any(name.startswith("quorate.swarm.") for name in task_vars.get("ansible_parent_role_names", ()))
+        try:
+            if not settings.roles:
+                raise Refused("check the role", "this task is not part of a role of quorate.swarm", "Remove the task")
+            entry = task_vars.get(ENTRY, {}) if is_nested else self._enter(settings)
+            _validate(CompatSettings.of(self, {**task_vars, ENTRY: entry}))
+        except SwarmError as error:
+            return {**result, **failure(error)}
+        return {**result, **entry, "changed": False}
+
+    def _enter(self, settings: Settings) -> Json:
+        task = self._task
+        variables = settings.variables
+        check_keywords(settings, run_once=task.run_once, delegate=task.delegate_to)
+        active = set(variables["ansible_play_hosts"])
+        return {
+            "role": settings.roles[0],
+            "run": ansible_internals.task_id(task),
+            "host": variables["inventory_hostname"],
+            "dropped": [host for host in variables["ansible_play_hosts_all"] if host not in active],
+            "settings": {**wrapper_options(task, settings), **host_variables_of_play(settings)},
+        }
+
+
+def _validate(settings: Settings) -> None:
+    """Validate the role's options as Ansible does, except empty ones. The plan explains a missing option."""
+    role = settings.roles[0]
+    options = options_of(role, "main")
+    given = {name: value for name in options if not is_unanswered(name, value := settings.unparsed(name))}
+    checked = ArgumentSpecValidator({name: options[name] for name in given}).validate(given)
+    if checked.error_messages:
+        remedy = f"Correct the variable: ansible-doc -t role quorate.swarm.{role} describes it"
+        raise Refused(f"run the role {role}", "; ".join(checked.error_messages), remedy)

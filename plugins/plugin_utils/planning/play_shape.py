@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which hosts of a user's play run a role, and the keywords with which a role cannot work."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import ENTRY, Settings
+
+#: Roles that work on any one host, without comparing it with others.
+_SINGLE_HOST_ROLES = frozenset({"copy_archive", "remove_points", "schedule", "verify_backup"})
+#: These do not begin with swarm_info, so they learn that a host is unreachable only from its step.
+_WITHOUT_INSPECTION = _SINGLE_HOST_ROLES | {"list_backups", "prepare", "restore_files"}
+#: These fail at their end unless they have joined every manager of the inventory.
+_JOINING_ROLES = frozenset({"bring_nodes_back", "restore"})
+
+
+def check_keywords(settings: Settings, *, run_once: bool, delegate: str | None) -> None:
+    """Raise Refused if the role's tasks have inherited a keyword that would give one host's results to another."""
+    role = settings.roles[0]
+    attempted = f"run the role {role}"
+    is_alone = len(settings.variables["ansible_play_batch"]) == 1
+    if role in _SINGLE_HOST_ROLES:
+        return
+    inherited = []
+    if run_once and not is_alone:
+        inherited.append("'run_once'")
+    if delegate and not (is_alone and delegate == settings.variables["inventory_hostname"]):
+        inherited.append("'delegate_to'")
+    if inherited:
+        keywords = " and ".join(inherited)
+        cause = f"with {keywords}, Ansible would pass off the state of one host as that of another"
+        remedy = f"Remove {keywords}, and name the swarm's hosts in 'hosts'. The role chooses among them itself"
+        raise Refused(attempted, cause, remedy)
+
+
+@dataclasses.dataclass(frozen=True)
+class Attendance:
+    """The hosts of the play that do not run the role."""
+
+    dropped: t.Sequence[str] = ()  #: had failed or were unreachable before it began
+    skipped: t.Sequence[str] = ()  #: left out by when or run_once
+
+    @classmethod
+    def of(cls, settings: Settings) -> Attendance:
+        """Compare the hosts' results of swarm_entry. A deprecated entry point has none, and counts every host."""
+        own = settings.variables.get(ENTRY, {})
+        if own.get("role") not in settings.roles:
+            return cls()
+        skipped = []
+        for host in settings.variables["ansible_play_batch"]:
+            entry = ansible_internals.raw_host_variables(settings.variables, host).get(ENTRY, {})
+            if (entry.get("run"), entry.get("host")) != (own["run"], host):
+                skipped.append(host)
+        return cls(own["dropped"], skipped)
+
+    def without_steps(self, operation: str) -> t.Sequence[str]:
+        """The hosts that were given no step, because the plan found them unreachable."""
+        return () if operation in _WITHOUT_INSPECTION else self.dropped
+
+    def check_managers(self, settings: Settings, hosts: t.Sequence[str]) -> str:
+        """Return advice for a failure of the plan for these hosts: the keyword that has left managers out, if any.
+
+        Warns of managers that are in the play but skip the role. Raises Refused if the role would stop halfway for that.
+        """
+        role = settings.roles[-1] if settings.roles else ""
+        if not role or role in _SINGLE_HOST_ROLES:
+            return ""
+        managers = settings.variables["groups"].get(settings.get("swarm_managers_group"), ())
+        if skipped := [host for host in managers if host in self.skipped]:
+            cause = f"'when' or 'run_once' leaves out these managers: {abridged(skipped)}"
+            remedy = "Remove that keyword, and select the hosts with 'hosts'"
+            if role in _JOINING_ROLES and len(hosts) == 1 and boolean(settings.get(f"{role}_join")):
+                raise Refused(f"run the role {role}", cause, remedy)
+            settings.warn(f"In the role {role}, {cause}. {remedy}.")
+            return f"The role's {cause}. {remedy}."
+        absent = [host for host in managers if host not in hosts]
+        if not absent or settings.variables.get("ansible_limit"):
+            return ""
+        return f"These managers are not in the play: {abridged(absent)}. Add them to its 'hosts'."

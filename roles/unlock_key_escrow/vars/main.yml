@@ -1,0 +1,2 @@
+---
+__unlock_key_escrow_tasks: "{{ unlock_key_escrow_tasks | default('') }}"

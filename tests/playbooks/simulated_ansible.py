@@ -52,8 +52,10 @@ from simulated_swarm import Json, World  # noqa: E402
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import PLANS  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import checked_arguments  # noqa: E402
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import specs  # noqa: E402
 
-MODULES_OF_COLLECTION = "ansible_collections.quorate.swarm.plugins.modules"
+PLUGINS = "ansible_collections.quorate.swarm.plugins"
+MODULES_OF_COLLECTION = f"{PLUGINS}.modules"
 #: Options of modules that do their work that are paths on the host.
 PATHS = ("archive", "creates", "dest", "directory", "folder", "path", "paths", "src")
 
@@ -119,6 +121,8 @@ def begin(self: basic.AnsibleModule, *args: Any, **options: Any) -> None:
         checked_arguments(self)
     with contextlib.ExitStack() as stack:
         world = stack.enter_context(WORLD.open())
+        with (WORLD.folder / "calls").open("a") as calls:
+            calls.write(json.dumps([host, name, self.params], default=str) + "\n")
         before = json.dumps([world.hosts, world.swarms])
         try:
             facts = world.hosts.get(host, {})
@@ -162,9 +166,12 @@ def preload() -> None:
     """Load what the process of each task would otherwise load again."""
     for name in ("command", "copy", "file", "find", "slurp", "stat"):
         importlib.import_module(f"ansible.modules.{name}")
-    for package in (MODULES_OF_COLLECTION, PLANS):
+    for package in (MODULES_OF_COLLECTION, PLANS, f"{PLUGINS}.action", f"{PLUGINS}.lookup"):
         for file in Path(importlib.import_module(package).__path__[0]).glob("[!_]*.py"):
             importlib.import_module(f"{package}.{file.stem}")
+    for role in specs.ROLES.iterdir():
+        for name in specs.options_of(role.name):
+            specs.spec_of(name)
     loader.filter_loader.get("bool")
     loader.test_loader.get("failed")
     loader.lookup_loader.get("items", class_only=True)

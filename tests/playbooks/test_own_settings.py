@@ -1,0 +1,92 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which value a setting has when the user's own roles and plays define it."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from cases import CASES, RED
+from own_plays import effect_of, role_task, write_play, write_role
+
+thorough = pytest.mark.thorough
+
+
+def kept_archives(site, options=None, **keywords):
+    """The option keep with which a play backs up a single manager."""
+    site.world.add_swarm(RED, ["m1"])
+    effect = effect_of(site, write_play(site, "m1", **keywords), options)
+    assert not effect.has_failed, effect.output
+    calls = map(json.loads, (site.world.folder / "calls").read_text().splitlines())
+    return [str(arguments["keep"]) for dummy, module, arguments in calls if module == "swarm_backup"]
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({}, "30"),
+        ({"backup_keep": 14}, "14"),
+        pytest.param({"swarm_unrelated_variables": ["backup_keep"]}, "14", marks=thorough),
+    ],
+)
+def test_a_wrappers_default_ranks_between_ours_and_every_other_source(site, variables, expected):
+    defaults = {"days": 30, "backup_keep": "{{ days }}"}
+    write_role(site, "wrapper", defaults=defaults, tasks=[role_task("import_role", "backup")])
+    assert kept_archives(site, roles=["wrapper"], vars=variables) == [expected]
+
+
+def test_another_role_of_the_play_does_not_set_our_options(site):
+    write_role(site, "wrapper", defaults={"backup_keep": 1}, tasks=[role_task("include_role", "backup")])
+    assert kept_archives(site, roles=["wrapper"], tasks=[role_task("include_role", "backup")]) == ["1", "14"]
+
+
+def test_an_empty_backup_keep_deletes_nothing(site):
+    assert kept_archives(site, {"backup_keep": None}, roles=["quorate.swarm.backup"]) == ["None"]
+
+
+@thorough
+def test_a_wrapper_sets_the_options_of_an_included_role(site):
+    site.world.add_swarm(RED, ["m1"])
+    defaults = {"report_directory": str(site.controller), "health_ask_timeout": 14}
+    write_role(site, "wrapper", defaults=defaults, tasks=[role_task("include_role", "report")])
+    effect = effect_of(site, write_play(site, "m1", roles=["wrapper"]))
+    assert any("('settle_timeout', '7')" in call for call in effect.calls), effect.output
+
+
+@thorough
+def test_a_wrapper_describes_each_host(site):
+    CASES["bootstrap"](site)
+    defaults = {"swarm_labels": {"rack": "of-{{ inventory_hostname }}"}}
+    write_role(site, "wrapper", defaults=defaults, tasks=[role_task("include_role", "bootstrap")])
+    run = site.play(write_play(site, "all", roles=["wrapper"]))
+    (swarm,) = site.world.swarms.values()
+    racks = {node["host"]: node["labels"].get("rack") for node in swarm["nodes"].values()}
+    assert racks == {"m1": "of-m1", "m2": "of-m2", "m3": "of-m3", "w1": "of-w1"}, run.output
+
+
+@thorough
+def test_a_second_backup_does_not_report_the_copies_of_the_first(site):
+    site.world.add_swarm(RED, ["m1"])
+    first = role_task("include_role", "backup", vars={"swarm_copies": [str(site.controller / "offsite")]})
+    run = site.play(write_play(site, "m1", tasks=[first, role_task("include_role", "backup")]))
+    reports = [line for line in run.output.splitlines() if "sha256" in line]
+    assert ["offsite" in report for report in reports] == [True, False], run.output
+
+
+@thorough
+@pytest.mark.parametrize(("hosts", "warns"), [("w1:m1", True), ("m1:w1", False)])
+def test_settings_that_the_first_host_lacks_cause_a_warning(site, hosts, warns):
+    site.world.add_swarm(RED, ["m1"], ["w1"])
+    (site.world.folder / "group_vars").mkdir()
+    (site.world.folder / "group_vars/swarm_managers.yml").write_text("swarm_wait_timeout: 5")
+    run = site.play(write_play(site, hosts, roles=["quorate.swarm.prepare"]))
+    assert ("lacks these settings of m1: swarm_wait_timeout" in " ".join(run.output.split())) == warns, run.output
+
+
+def test_a_playbook_refuses_an_invalid_option_before_any_module(site):
+    site.world.add_swarm(RED, ["m1"])
+    effect = effect_of(site, "backup", {"backup_method": "lukewarm"})
+    assert (effect.has_failed, effect.calls) == (True, [])
+    assert "backup_method must be one of" in effect.output

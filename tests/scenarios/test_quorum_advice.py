@@ -86,7 +86,11 @@ def test_an_archive_with_a_stale_entry_is_restored(lab_factory: LabFactory, play
         playbook(lab, "backup", {}, ["--limit", "m3"])
         for host in lab.hosts.values():
             host.docker("swarm", "leave", "--force")
-        playbook(lab, "restore", {"restore_host": "m3", "swarm_archive": "latest", "restore_confirmed": True})
+        playbook(
+            lab,
+            "restore",
+            {"restore_host": "m3", "swarm_archive": "latest", "swarm_archive_on": "m3", "restore_confirmed": True},
+        )
         swarm.settle()
         assert len(swarm.members()) == 3
 

@@ -233,7 +233,8 @@ def _changes(spec: Json, service: Service, *, was_moved: bool) -> Iterator[str]:
     """A finished job can only follow its data without running if it is scaled to 0."""
     yield from (f"has the label {label}" for label in _temporary(spec["Labels"]))
     replicas = spec["Mode"].get("Replicated", {}).get("Replicas")
-    has_followed = was_moved and service.intent == Intent.FINISHED and replicas == 0
+    may_follow = was_moved or (service.is_scheduled and service.pin == "id")
+    has_followed = may_follow and service.intent == Intent.FINISHED and replicas == 0
     if spec["Mode"] != service.mode_spec() and not has_followed:
         yield f"is scaled to {replicas}"
     placement, own = spec["TaskTemplate"].get("Placement", {}), service.placement(dict.fromkeys(service.homes, ""))

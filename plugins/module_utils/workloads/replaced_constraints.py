@@ -11,8 +11,9 @@ import shlex
 import typing as t
 
 from ..encoding import Json
-from ..engine.model import Task, is_job
+from ..engine.model import Task, is_job, replicas_of
 from ..engine.placement import constraints_of, is_active
+from ..engine.purpose import is_scheduled
 from .node_constraints import NodeReference, with_node
 from .overrides.draining_label import DRAINING, drained_nodes
 from .overrides.hold_label import HOLD, Hold
@@ -31,6 +32,7 @@ class NodeConstraint:
     text: str  #: as the user wrote it
     is_job: bool
     obstacle: str  #: why the service must not be updated; empty when it may be
+    scales_down: bool = False  #: whether the update also scales the service to 0, so that it does not start a job
 
     @property
     def excludes(self) -> bool:
@@ -41,6 +43,8 @@ class NodeConstraint:
         subject = f"the constraint {self.text} of service {self.service}"
         if self.obstacle:
             return f"will NOT change {subject}, because {self.obstacle}"
+        if self.scales_down:
+            return f"will change {subject} to the new node ID, and scale it to 0 until swarm-cronjob starts it"
         return f"will change {subject} to the new node ID" + (", which restarts the job" if self.is_job else "")
 
     def outcome(self, new_id: str) -> str:
@@ -64,8 +68,19 @@ def constraints_on(
             obstacle = _obstacle(service, tasks, is_pinned=any("==" in text for text in texts))
             if service["ID"] in finished:
                 obstacle = _RUNS_AGAIN
-            found += [NodeConstraint(service["ID"], spec["Name"], text, is_job(spec), obstacle) for text in texts]
+            scales_down = _awaits_scheduler(service, tasks)
+            for text in texts:
+                found.append(NodeConstraint(service["ID"], spec["Name"], text, is_job(spec), obstacle, scales_down))
     return found
+
+
+def _awaits_scheduler(service: Json, tasks: t.Iterable[Task]) -> bool:
+    """Whether a job of swarm-cronjob is between two runs. That sets the replicas for each run (internal/worker)."""
+    spec = service["Spec"]
+    if not is_scheduled(spec) or "Replicated" not in spec["Mode"] or overrides_of(spec):
+        return False
+    is_busy = any(task.service_id == service["ID"] and is_active(task) for task in tasks)
+    return bool(replicas_of(spec)) and not is_busy
 
 
 def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str:

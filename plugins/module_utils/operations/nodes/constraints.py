@@ -11,6 +11,7 @@ from __future__ import annotations
 import functools
 import typing as t
 
+from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Node
 from ...engine.placement import is_active
@@ -19,6 +20,7 @@ from ...errors import ELECTION_ERRORS
 from ...wait import watch
 from ...workloads.finished_jobs import finished_jobs
 from ...workloads.overrides.hold_label import Hold
+from ...workloads.overrides.spec_edits import with_replicas
 from ...workloads.replaced_constraints import constraints_on, with_node_replaced
 from ...workloads.workload import read_workloads
 
@@ -41,6 +43,11 @@ def carry_over(
     constraints = constraints_on(old_ids, affected, workloads.tasks, finished_jobs(workloads))
     left_alone = {constraint.service_id for constraint in constraints if constraint.obstacle}
     changing = [service for service in affected if service["ID"] not in left_alone]
+    scheduled = {constraint.service_id for constraint in constraints if constraint.scales_down}
+
+    def scaled_down(spec: Json) -> dict[str, t.Any]:
+        return with_replicas(replaced(spec), 0)
+
     if not check:
         held = {service["ID"] for service in changing if Hold.of(service["Spec"].get("Labels"))}
         if held:
@@ -48,7 +55,9 @@ def carry_over(
         for service in changing:
             attempted = f"move the constraints of service {service['Spec']['Name']} to {node.name}"
             # Only once: the new node may still be paused, and a second write would strand its task (previous_spec.py).
-            engine.update_service(service["ID"], replaced, attempted=attempted)
+            engine.update_service(
+                service["ID"], scaled_down if service["ID"] in scheduled else replaced, attempted=attempted
+            )
     return bool(changing), [constraint.outcome(node.id) for constraint in constraints]
 
 

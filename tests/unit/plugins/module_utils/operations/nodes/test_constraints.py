@@ -102,3 +102,12 @@ def test_a_node_that_joined_paused_gets_the_availability_of_the_former_one(avail
     new = Node.from_api(api_node("new", availability="pause"))
     old = Node.from_api(api_node("old", availability=availability, state="down"))
     assert succession([new, old], new, ["id-old"]) == ({"Availability": availability, "Labels": {}}, [old])
+
+
+@pytest.mark.parametrize(("state", "desired", "replicas"), [("complete", "shutdown", 0), ("pending", "running", 1)])
+def test_a_scheduled_job_follows_its_node_without_an_extra_run(api, state, desired, replicas):
+    service = api_service("report", "node.id==id-old", labels={"swarm.cronjob.enable": "true"})
+    service["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": "none"}
+    assert carry(api, service, api_task("report", "old", state=state, desired=desired))[0]
+    assert constraints(service["Spec"]) == ["node.id==id-new"]
+    assert service["Spec"]["Mode"]["Replicated"]["Replicas"] == replicas

@@ -320,7 +320,7 @@ def rebalance(site: Site) -> Case:
     two_swarms(site)
     swarms = site.world.swarms
     return Case(
-        lambda: all(site.world.swarms[name]["even"] == site.world.swarms[name]["services"] for name in swarms),
+        lambda: all(site.world.swarms[name].get("even") == site.world.swarms[name]["services"] for name in swarms),
         {"rebalance_services": "*"},
     )
 

@@ -15,8 +15,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import abrid
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import ENTRY, Settings
 
+#: These report on the archives of each host, so several hosts cannot share a delegate.
+_READING_OWN_ARCHIVES = frozenset({"copy_archive", "verify_backup"})
 #: Roles that work on any one host, without comparing it with others.
-_SINGLE_HOST_ROLES = frozenset({"copy_archive", "remove_points", "schedule", "verify_backup"})
+_SINGLE_HOST_ROLES = _READING_OWN_ARCHIVES | {"remove_points", "schedule"}
 #: These do not begin with swarm_info, so they learn that a host is unreachable only from its step.
 _WITHOUT_INSPECTION = _SINGLE_HOST_ROLES | {"list_backups", "prepare", "restore_files"}
 #: These fail at their end unless they have joined every manager of the inventory.
@@ -28,7 +30,7 @@ def check_keywords(settings: Settings, *, run_once: bool, delegate: str | None) 
     role = settings.roles[0]
     attempted = f"run the role {role}"
     is_alone = len(settings.variables["ansible_play_batch"]) == 1
-    if role in _SINGLE_HOST_ROLES:
+    if role in _SINGLE_HOST_ROLES and (run_once or is_alone or role not in _READING_OWN_ARCHIVES):
         return
     inherited = []
     if run_once and not is_alone:

@@ -125,10 +125,10 @@ def plan(play: Play) -> VerifyPlan:
         return _plan_points(play, points)
     steps = {}
     for host in play.hosts:
-        listing = play.outcome("listed", ArchiveListing, host)
-        if host not in play.outcomes("listed", ArchiveListing):  # it skipped the listing: an archive is named
+        listing = play.outcomes("listed", ArchiveListing).get(host)
+        if listing is None:  # it skipped the listing: an archive is named
             steps[host] = [play.shared.swarm_archive]
-        elif not listing.skipped:  # otherwise the role does not run on this host
+        else:
             steps[host] = _select(play.options_for(VerifyBackupOptions), play.shared.swarm_archive_on, host, listing)
     return VerifyPlan(steps=steps)
 

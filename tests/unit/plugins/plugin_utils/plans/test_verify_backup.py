@@ -40,23 +40,35 @@ def asked(name: str, answers: dict[str, Any], **options: Any) -> Play:
     )
 
 
+def listed_on(listings: dict[str, Any], **options: Any) -> Play:
+    """A play in which only these hosts run the role."""
+    play = asked("listed", listings, **options)
+    play.hosts = list(listings)
+    return play
+
+
+def test_a_host_that_has_dropped_out_is_not_passed_over() -> None:
+    with pytest.raises(Refused, match="m2: the host did not answer"):
+        verify_backup.plan(listed_on({"m1": LISTED, "m2": NO_ANSWER}))
+
+
 def test_the_newest_archives_of_each_host_are_verified() -> None:
-    listed = {"m1": LISTED, "m2": NO_ANSWER}
-    assert verify_backup.plan(asked("listed", listed)).steps == {"m1": LISTED["archives"]}
-    assert verify_backup.plan(asked("listed", listed, newest=2)).steps == {"m1": ["/srv/c", "/srv/b"]}
+    listed = {"m1": LISTED}
+    assert verify_backup.plan(listed_on(listed)).steps == {"m1": LISTED["archives"]}
+    assert verify_backup.plan(listed_on(listed, newest=2)).steps == {"m1": ["/srv/c", "/srv/b"]}
     assert verify_backup.plan(asked("listed", {}, swarm_archive="latest")).steps == {"m1": ["latest"], "m2": ["latest"]}
 
 
 def test_a_renamed_archive_is_ranked_by_its_original_name() -> None:
     older, newer = (f"swarm_blue_m1_2026010{day}T000000Z.tar.gz" for day in (1, 2))
-    listed = {"m1": {"archives": [f"/srv/{older}"], "renamed": {"/srv/prod.tgz": newer}}, "m2": NO_ANSWER}
-    assert verify_backup.plan(asked("listed", listed, newest=1)).steps == {"m1": ["/srv/prod.tgz"]}
+    listed = {"m1": {"archives": [f"/srv/{older}"], "renamed": {"/srv/prod.tgz": newer}}}
+    assert verify_backup.plan(listed_on(listed, newest=1)).steps == {"m1": ["/srv/prod.tgz"]}
 
 
 def test_the_newest_archives_are_those_of_each_swarm() -> None:
     made = [("blue", 4), ("blue", 3), ("green", 2), ("green", 1)]
     archives = [f"/srv/swarm_{swarm}_m1_2026010{day}T000000Z.tar.gz" for swarm, day in made]
-    chosen = verify_backup.plan(asked("listed", {"m1": {"archives": archives}, "m2": NO_ANSWER}, newest=1))
+    chosen = verify_backup.plan(listed_on({"m1": {"archives": archives}}, newest=1))
     assert chosen.steps == {"m1": [archives[0], archives[2]]}
 
 

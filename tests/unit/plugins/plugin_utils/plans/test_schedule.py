@@ -235,7 +235,8 @@ def test_an_installed_data_schedule_is_updated_and_keeps_its_lock_of_the_invento
     inventory, lock = '"/etc/quorate/in ventory.yml"', '"/etc/quorate/.in ventory.yml.root.lock"'
     start = f"ExecStart=/usr/bin/flock --close --timeout 3600 {lock} flock --close --timeout 3600 {inventory}"
     installed = f"{start} ansible-playbook -i {inventory} {limit}quorate.swarm.backup_data"
-    task = yaml.safe_load((Path(__file__).parents[5] / "roles/schedule/tasks/main.yml").read_text())[2]
+    tasks = yaml.safe_load((ROLES / "schedule/tasks/main.yml").read_text())
+    (task,) = (task for task in tasks if task["name"].startswith("Find out which files"))
     found = re.search(task["ansible.builtin.command"]["argv"][2], installed)
     service, dummy = encode(planned(**DATA, timer=True, installed=found[0]).steps["m1"])["units"]
     arguments = f"-i {inventory} -e backup_data_time_limit=12600 quorate.swarm.backup_data"

@@ -180,7 +180,6 @@ def test_recover_after_info_has_reported_the_loss(lab, play):
     play(examples("swarm_info"), fails_with="does not have a leader", manager_address=survivor.address)
     play(examples("swarm_recover"), lost_addresses=list(lost.values()), vault_swarm_unlock_key=key)
     assert (managers(survivor), identity(survivor)) == ({"m1"}, before)
-    survivor.docker("node", "demote", *lost)
     survivor.docker("node", "rm", "--force", *lost)
 
 

@@ -119,7 +119,7 @@ def _change_after_outage(host: Host) -> HoldResult:
     survey(engine, timeout=timeout).require_manager()
     if host.params["state"] == "present":
         return hold_after_outage(engine, policy, check=host.check)
-    return release_after_outage(engine, policy, timeout=timeout, check=host.check)
+    return release_after_outage(engine, timeout=timeout, check=host.check)
 
 
 def _change_node(host: Host) -> HoldResult:

@@ -18,7 +18,7 @@ from ...encoding import Json
 from ...engine.activity import abandoned_tasks, has_started
 from ...engine.client import Engine
 from ...engine.model import Task
-from ...engine.placement import ENDED, REPLACED, qualifies
+from ...engine.placement import ENDED, REPLACED, is_active, qualifies
 from ...engine.purpose import Purpose, purpose_of, restart_condition
 from ...engine.running_tasks import by_service
 from ...engine.storage import Policy
@@ -125,11 +125,11 @@ def _write_once(engine: Engine, effect: Effect, wanted: Hold) -> bool:
     return True
 
 
-def release_after_outage(engine: Engine, policy: Policy, *, timeout: float, check: bool = False) -> HoldResult:
+def release_after_outage(engine: Engine, *, timeout: float, check: bool = False) -> HoldResult:
     """Release the holds of an outage where the node is back and the tasks run. The result explains the others."""
     if not check:
-        # Tasks that could not be held are awaited too, so that the caller sees whether they have moved.
-        probe = functools.partial(_has_unknown_nodes, engine, policy)
+        # Tasks without a hold are awaited too, so that the caller sees whether they have moved or stay down.
+        probe = functools.partial(_has_unknown_nodes, engine)
         watch(probe, lambda found: not found, first=True, timeout=_NODES_KNOWN_IN, tolerate=ELECTION_ERRORS)
     reported_at = time.monotonic() + REPORTED
     released: list[str] = []
@@ -154,11 +154,11 @@ def _held_nodes(engine: Engine) -> list[str]:
     return sorted({each.node for each in holds if each and each.after_outage})
 
 
-def _has_unknown_nodes(engine: Engine, policy: Policy) -> bool:
+def _has_unknown_nodes(engine: Engine) -> bool:
     unknown = {node.id for node in engine.nodes() if node.state == "unknown"}
     if not unknown:
         return False
-    return not unknown.isdisjoint([*_held_nodes(engine), *(each.node_id for each in _read_endangered(engine, policy))])
+    return not unknown.isdisjoint([*_held_nodes(engine), *(task.node_id for task in engine.tasks() if is_active(task))])
 
 
 def _describe_wait(held: NodeHolds) -> str:

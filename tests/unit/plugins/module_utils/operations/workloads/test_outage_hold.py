@@ -9,6 +9,7 @@ import copy
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils import wait
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import hold, outage_hold
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.modules import swarm_hold, swarm_unlock
@@ -152,3 +153,11 @@ def test_a_task_that_swarm_never_restarts_cannot_move_and_gets_no_hold():
     service = database()
     service["Spec"]["TaskTemplate"]["RestartPolicy"] = {"Condition": "none"}
     assert holds(service, running("db", "w1")) == {}
+
+
+@pytest.mark.parametrize(("node", "waits"), [("w1", True), ("m1", False)])
+def test_the_release_waits_for_an_unknown_node_with_any_task(scheduler, run_module, node, waits):
+    scheduler.add(database(f"node.hostname=={node}"), node)
+    began = wait.time.monotonic()
+    run_module(swarm_hold.main, after_outage=True, state="absent")
+    assert (wait.time.monotonic() - began >= 30) is waits

@@ -81,6 +81,12 @@ def is_on_probation(task: Task) -> bool:
     return not task.is_job and abs(seconds_since(task.since)) < PROBATION
 
 
+def has_just_crashed(tasks: t.Iterable[Task]) -> bool:
+    """Whether a task of a service has only just replaced a failed one, so that its running proves nothing yet."""
+    restarted = (group[0] for group in by_position(tasks) if len(group) > 1 and group[1].state == "failed")
+    return any(task.state == "running" and is_on_probation(task) for task in restarted)
+
+
 def desired_count(service: Json) -> int:
     """The number of tasks that an entry of GET /services?status=true should have."""
     return int((service.get("ServiceStatus") or {}).get("DesiredTasks") or 0)

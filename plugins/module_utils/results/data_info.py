@@ -71,6 +71,7 @@ class ServiceDataInfo:
     runs_to_completion: bool = False  #: whether it is a job of any kind, which may be a guess
     may_change_nodes: bool = False  #: whether it is a declared job or a presumed one-shot job
     revision: Revision = Revision()
+    has_just_crashed: bool = False  #: whether it may be running only between two crashes
 
 
 @dataclasses.dataclass(frozen=True)

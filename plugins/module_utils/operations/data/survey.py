@@ -24,7 +24,7 @@ from ...engine.data_environment import data_environment
 from ...engine.model import Task
 from ...engine.placement import REPLACED
 from ...engine.purpose import is_declared_job
-from ...engine.running_tasks import by_service
+from ...engine.running_tasks import by_service, has_just_crashed
 from ...engine.storage import BACKUP, bound_path
 from ...results.data_info import DataInfo, ImageInfo, Replica, Revision, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
@@ -130,6 +130,7 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
         activity=activity_of(service["Spec"], history),
         runs_to_completion=runs_to_completion(service["Spec"], history),
         may_change_nodes=is_declared_job(service["Spec"]) or is_presumed_one_shot(service["Spec"], history),
+        has_just_crashed=has_just_crashed(history),
         revision=Revision(
             spec=_digest({name: value for name, value in container.items() if name != "Secrets"}),
             secrets=_digest(sorted(secret.get("SecretID", "") for secret in container.get("Secrets") or ())),

@@ -75,10 +75,10 @@ class Suspects:
         return has_lost and point.is_unclaimed(copy, use.service)
 
     def _is_failing(self, use: Use, baseline: CopyBaseline) -> bool:
-        activity = self._services[use.service].facts.activity
-        if activity is Activity.STOPPED:  # scaling a service to 0 does not mend it
+        facts = self._services[use.service].facts
+        if facts.activity is Activity.STOPPED:  # scaling a service to 0 does not mend it
             return baseline.is_failing
-        return activity in (Activity.FAILING, Activity.NEVER_STARTED)
+        return facts.has_just_crashed or facts.activity in (Activity.FAILING, Activity.NEVER_STARTED)
 
     def _has_crashed(self, copy: Copy, item: DataItem, baseline: CopyBaseline) -> bool:
         """Whether files were copied instead of a dump, because a writer has ended without closing them."""

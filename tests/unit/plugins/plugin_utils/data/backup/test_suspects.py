@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import random
+import time
 
 import pytest
 
@@ -246,3 +247,16 @@ def test_the_only_volume_of_a_service_that_was_never_seen_running_is_missed(swar
     swarm.remove_node("w1")
     failures = [swarm.back_up(**options).point.failures for options in ({}, {}, {"give_up": ["db"]}, {})]
     assert [len(own) for own in failures] == ([0, 0, 0, 0] if has_other_copy else [1, 1, 0, 0])
+
+
+@pytest.mark.parametrize(
+    ("previous", "uptime", "is_kept"), [("failed", 1, True), ("failed", 600, False), ("shutdown", 1, False)]
+)
+def test_a_service_that_is_seen_between_two_crashes_keeps_the_copy_from_before(swarm, previous, uptime, is_kept):
+    (good,) = nights(swarm, MB, keep=LAST_1)
+    service = swarm.apps["db"] = app("db", "db")
+    (task,) = service.tasks
+    service.tasks.append({**task, "ID": "previous", "DesiredState": "shutdown", "Status": {"State": previous}})
+    task["Status"]["Timestamp"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - uptime))
+    nights(swarm, MB, keep=LAST_1)
+    assert (good.id in swarm.ids()) is is_kept

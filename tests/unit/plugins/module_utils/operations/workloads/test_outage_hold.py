@@ -9,7 +9,6 @@ import copy
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils import wait
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import hold, outage_hold
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.modules import swarm_hold, swarm_unlock
@@ -156,8 +155,8 @@ def test_a_task_that_swarm_never_restarts_cannot_move_and_gets_no_hold():
 
 
 @pytest.mark.parametrize(("node", "waits"), [("w1", True), ("m1", False)])
-def test_the_release_waits_for_an_unknown_node_with_any_task(scheduler, run_module, node, waits):
+def test_the_release_waits_for_an_unknown_node_with_any_task(scheduler, run_module, clock, node, waits):
     scheduler.add(database(f"node.hostname=={node}"), node)
-    began = wait.time.monotonic()
+    began = clock.time()
     run_module(swarm_hold.main, after_outage=True, state="absent")
-    assert (wait.time.monotonic() - began >= 30) is waits
+    assert (clock.time() - began >= 30) is waits

@@ -294,6 +294,7 @@ class Record:
         ruled = ruled.union(self._ruled_by_volume())
         former = [trail for data, trail in self._trails.items() if trail.last and data not in self._selected]
         most = len(ruled) + POINTS_PER_VOLUME * len(self._selected) + len(former)
+        most += sum(trail.allowance(points) for trail in former)  # the end of its backups gives up no kept copy
         if len(points) > most:
             self._fault("the number of points is bounded", f"{len(points)} points instead of at most {most}")
         others = points - ruled - explained

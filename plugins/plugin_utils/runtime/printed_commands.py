@@ -47,6 +47,8 @@ _SITE_VARIABLE = re.compile(
     r"ansible_(user|port|connection|python_interpreter|become_(exe|method)|(ssh_)?private_key_file)"
     r"|swarm_((managers|workers)_group|engine_service|escrow_(file|program)|backup_directory|data_repository)"
 )
+#: Other group names are always repeated: they may come from a play or role, which a pasted command does not run.
+_GROUPS = {"swarm_managers_group": "swarm_managers", "swarm_workers_group": "swarm_workers"}
 _PLAIN = re.compile(r"[\w./~-]+")
 #: What the user has allowed or requested for one run must not pass to another.
 _CONSENT = re.compile(r"_(confirmed|cancel|undo|in_place|replace_state|give_up|remedy|rerun_jobs|all_series)$|_allow_")
@@ -105,7 +107,8 @@ class PrintedCommands:
             if not any(_is_for_one_run(str(name), playbook) for name in variables):
                 in_files.update(variables)
                 yield from ("-e", f"@{path}")
-        for name, value in ansible_internals.extra_vars(self._plugin).items():
+        groups = {name: self._variables.get(name) for name in _GROUPS if self._variables.get(name) != _GROUPS[name]}
+        for name, value in {**groups, **ansible_internals.extra_vars(self._plugin)}.items():
             if is_plain_setting(name, value) and value != in_files.get(name):
                 yield from ("-e", f"{name}={value}")
 

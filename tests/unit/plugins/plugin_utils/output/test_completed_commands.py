@@ -86,3 +86,10 @@ def test_a_file_with_the_choices_for_one_run_does_not_reach_the_next(commands, t
     completed = commands(f"-i /hosts -e @{tmp_path}/once").complete
     assert parsed(completed("ansible-playbook quorate.swarm.restore"))["extra_vars"] == []
     assert parsed(completed(UNLOCK))["extra_vars"] == [f"@{tmp_path}/once"]
+
+
+def test_the_groups_of_a_wrapper_role_are_repeated(commands):
+    commands("-i /hosts")
+    variables = {"swarm_managers_group": "masters", "swarm_workers_group": "swarm_workers"}
+    printed = PrintedCommands(SimpleNamespace(_loader=DataLoader()), variables).complete(UNLOCK)
+    assert parsed(printed)["extra_vars"] == ["swarm_managers_group=masters"]

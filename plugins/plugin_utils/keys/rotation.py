@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import voter_in_place_of
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry, EscrowResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyFacts, UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
@@ -130,6 +131,10 @@ def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> st
             continue
         rotation.missing.append(node.name)
         if {node.id, node.hostname, *node.places, *info.aliases}.isdisjoint(allowed_missing):
+            if not host and voter_in_place_of(node, nodes):
+                problems.append(f"manager {node.name}: another manager answers at its raft address")
+                remedy = "Run quorate.swarm.health, which prints how to remove a stale entry"
+                continue
             reason = "the swarm reports it as unreachable" if info.state == "manager" else info.why
             problems.append(f"manager {node.name}: {reason if host else 'it is not a host of this play'}")
             if host:

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import rotate_unlock_key
+from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans import test_rotate_unlock_key
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_health import (
     REMEDIES,
     away,
@@ -92,3 +94,8 @@ def test_a_lost_address_is_no_blocked_port():
 def test_an_unloaded_state_without_a_quorum_needs_the_recovery():
     found = diagnosis("m1", "engine", method="restart", managers=[{"id": "id-m1"}, {"id": "id-m2"}])
     assert findings(lone("inactive"), m1=found)["engine_failed"]["remedy"].endswith("quorate.swarm.recover_quorum")
+
+
+def test_a_rotation_names_a_stale_entry():
+    (failure,) = rotate_unlock_key.report(test_rotate_unlock_key.seen(with_stale_entry())).failures
+    assert "m3 (id-old): another manager answers at its raft address. Run quorate.swarm.health" in failure

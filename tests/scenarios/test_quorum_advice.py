@@ -116,3 +116,23 @@ def test_a_restore_at_another_address_is_no_blocked_port(lab_factory: LabFactory
         found = list(scene.findings())
         assert found[0] == ("address_not_on_host", "m2")
         assert "7946" not in scene.lines
+
+
+def test_the_removal_of_a_stale_entry_does_not_hide_a_moved_task(
+    lab_factory: LabFactory, playbook: RunPlaybook
+) -> None:
+    with lab_factory(3, 0) as lab:
+        swarm = HandMade(lab)
+        scene = Scene(lab, playbook)
+        swarm.manager.run(
+            "docker service create -q --no-resolve-image --stop-grace-period 0s --name db --mount src=db,dst=/data "
+            "--constraint node.hostname==m3 busybox:latest sh -c 'date >>/data/rows; sleep 1d' && "
+            "docker service update -q --constraint-rm node.hostname==m3 --constraint-add node.hostname==m2 db"
+        )
+        swarm.rejoin("m3")
+        swarm.settle()
+        wait_until(lambda: "Down" in swarm.manager.docker("node", "ls"), timeout=90, what="the former entry to be down")
+        assert ("task_left_data", "db.1") in scene.findings()
+        playbook(lab, "rejoin_manager", {"rejoin_manager_host": "m3", "rejoin_manager_confirmed": True})
+        assert swarm["m2"].docker("ps", "-q", "-f", "name=^db")
+        assert scene.findings()["task_left_data", "db.1"]["severity"] == "error"

@@ -120,8 +120,11 @@ class History:
         self.down.add(host)
         return self
 
-    def rejoin(self, host):
-        """Leaving a swarm removes the containers of its tasks."""
+    def rejoin(self, host, *, by_hand=False):
+        """Leaving a swarm removes the containers of its tasks. After a join by hand, the former entry keeps the labels."""
+        if by_hand:
+            self.labels[self.ids[host], "former"] = self.labels[host]
+            self.labels[host] = {}
         self.former_entries[self.ids[host]] = host
         self.ids[host] += "+"
         self.containers = {key: each for key, each in self.containers.items() if each[0] != host}
@@ -129,7 +132,7 @@ class History:
 
     def _place(self, node_id, host, is_up):
         status = {"State": "ready" if is_up else "down", "Addr": f"192.0.2.{ord(host)}"}
-        labels = self.labels[host] if node_id == self.ids[host] else {}
+        labels = self.labels[host] if node_id == self.ids[host] else self.labels.get((node_id, "former"), {})
         entry = {"ID": node_id, "Description": {"Hostname": host}, "Status": status, "Spec": {"Labels": labels}}
         return SchedulerNode.from_api(entry)
 

@@ -136,7 +136,8 @@ class DataLocator:
         for node in self._nodes.values():
             for label, value in node.labels.items():
                 if label.startswith("quorate.swarm.data.") and _seconds(value):
-                    self._labelled[label][node.id] = _seconds(value)
+                    holder = self._present(node.id) or node.id
+                    self._labelled[label][holder] = max(_seconds(value), self._labelled[label].get(holder, 0))
         #: The services whose tasks use each copy now.
         self._users: dict[tuple[str, LocalData], set[str]] = collections.defaultdict(set)
         for service in workloads.services:

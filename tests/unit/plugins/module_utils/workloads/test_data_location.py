@@ -53,6 +53,7 @@ CASES = {
     "accepted by label": (History().visit("ab").label("b"), "at home b"),
     "the newest label counts": (History().visit("ab").label("b").label("a"), "left a"),
     "rejoined": (History().start("a").rejoin("a").start("a"), "at home a"),
+    "labelled, and rejoined": (History().start("a").label("a").rejoin("a", by_hand=True).start("a"), "at home a"),
     "moved while its node rejoined": (History().start("a").rejoin("a").start("b"), "left a"),
     "trimmed history": (History().visit("abbbbb"), "left a?"),
     "moved by scaling": (History().start("a").scale_to_zero().start("b"), "left a?"),

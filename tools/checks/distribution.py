@@ -36,7 +36,9 @@ def package() -> Outcome:
     environment = {"ANSIBLE_COLLECTIONS_PATH": str(target / "bare"), "PYTHONWARNINGS": "ignore"}
     modules = [f"quorate.swarm.{path.stem}" for path in bare.glob("plugins/modules/*.py")]
     described = json.loads(run("ansible-doc", "--json", *modules, cwd=target, environment=environment)).values()
-    connecting = sorted(entry["doc"]["module"] for entry in described if "docker_host" in entry["doc"]["options"])
+    connecting = sorted(
+        entry["doc"]["module"] for entry in described if "docker_host" in entry["doc"].get("options", ())
+    )
     group = yaml.safe_load((bare / "meta/runtime.yml").read_text())["action_groups"]["swarm"]
     # The restic modules were released as members, although they connect to no engine.
     if [member for member in group if not member.startswith("swarm_restic_")] != connecting:

@@ -76,6 +76,7 @@
         rolespec_validate: false
       vars:
         backup_method: hot # every engine is stopped once, and not twice
+        __backup_method_fixed: "{{ backup_method or 'hot' }}" # also after an empty survey answer
   rescue:
     - name: Continue with the swarms that were backed up
       ansible.builtin.debug:

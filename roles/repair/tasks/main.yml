@@ -47,6 +47,7 @@
         rolespec_validate: false
       vars:
         backup_method: hot
+        __backup_method_fixed: "{{ backup_method or 'hot' }}" # also after an empty survey answer
         __backup_cluster_id_fixed: "{{ __repair_plan.choice.cluster_id }}"
 
     - name: Check the applications

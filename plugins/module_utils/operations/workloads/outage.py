@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...encoding import Json
 from ...engine.activity import resting_tasks
 from ...engine.client import Engine
 from ...engine.model import Task
@@ -68,7 +69,12 @@ def wait_until_running(
     """Wait for the successors of the stopped tasks of one node. Returns the outages. Raises TimedOut."""
     if not stopped:
         return []
-    specs = {service["ID"]: service["Spec"] for service in engine.services()}
+    specs: dict[str, Json] = {}
+
+    def read_tasks() -> list[Task]:
+        if not specs:  # within the wait, which outlasts an election
+            specs.update((service["ID"], service["Spec"]) for service in engine.services())
+        return engine.tasks()
 
     def awaited(seen: t.Sequence[Task]) -> list[Task]:
         histories = by_service(seen)
@@ -77,7 +83,7 @@ def wait_until_running(
 
     def wait(seconds: float) -> list[Task]:
         return watch(
-            engine.tasks,
+            read_tasks,
             lambda seen: not awaited(seen),
             first=list(stopped),
             timeout=seconds,

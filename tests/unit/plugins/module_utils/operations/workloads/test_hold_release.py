@@ -11,7 +11,7 @@ import functools
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import TimedOut
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import QuorumLost, TimedOut
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads import hold, outage, placer
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import confined
 from ansible_collections.quorate.swarm.plugins.modules import swarm_hold
@@ -180,3 +180,21 @@ def test_a_release_does_not_wait_for_a_job_that_passed_for_a_server_when_it_was_
     scheduler.swarm.tasks.append({**task, "ID": "next", "Status": {"State": "ready"}, "DesiredState": "ready"})
     task.update(Status={"State": "complete"}, DesiredState="shutdown")
     assert hold.release(Engine(), "id-w1", timeout=15) == ["db"]
+
+
+def test_the_wait_for_stopped_tasks_outlasts_an_election(scheduler, monkeypatch):
+    scheduler.add(api_service("web"), "w1")
+    engine = Engine()
+    stopped = engine.tasks()
+    services = engine.services()
+    scheduler.swarm.tasks[0].update(ID="successor", Status={"State": "running", "Timestamp": "2026-01-01T00:00:07Z"})
+    errors = [QuorumLost("list the services", "there is no leader")]
+
+    def list_services():
+        if errors:
+            raise errors.pop()
+        return services
+
+    monkeypatch.setattr(engine, "services", list_services)
+    (interruption,) = outage.wait_until_running(engine, stopped, timeout=11, began=1767225602)
+    assert interruption.seconds == 7

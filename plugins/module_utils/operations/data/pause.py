@@ -31,6 +31,8 @@ WAYS_OUT = (
     "accept an inconsistent copy with the label quorate.swarm.backup.method=live"
 )
 _ATTEMPTS = 3
+#: A service in a crash loop often prevents the copy from beginning. Such a try costs little, so it has its own limit.
+_TRIES_TO_PAUSE = 6
 #: Seconds beyond the pause limit after which the dead man's switch takes this process for frozen.
 _FROZEN_AFTER = 15
 #: Seconds after which an engine that does not describe a paused container is taken for deadlocked, for each attempt.
@@ -39,6 +41,10 @@ _PATIENCE = (1, 1, 1, 1, 2, 2, 4, 8)
 
 class _Disturbed(CopyFailed):
     """A container could not be paused, or started, stopped or was resumed during the copy."""
+
+
+class _NotPaused(_Disturbed):
+    """The disturbance came before anything was copied."""
 
 
 class Pause:
@@ -90,13 +96,20 @@ class Pause:
         return watch(look, lambda names: not names, first=[], timeout=timeout)
 
     def _attempt(self, targets: t.Sequence[LocalCopy], timeout: float) -> list[bytes | None]:
+        for dummy in range(_TRIES_TO_PAUSE - 1):
+            with contextlib.suppress(_NotPaused):
+                return self._pause_and_copy(targets, timeout)
+            time.sleep(0.3)
+        return self._pause_and_copy(targets, timeout)
+
+    def _pause_and_copy(self, targets: t.Sequence[LocalCopy], timeout: float) -> list[bytes | None]:
         locations = [target.location for target in targets]
         attempted = f"copy {', '.join(map(str, locations))}"
         running = self.running_writers(locations)
         with self._keep_paused(running, attempted, timeout) as deadline:
             before = self._states(locations)
             if any(status in ("running", "restarting") for status, dummy in before.values()):
-                raise _disturbed(attempted)
+                raise _disturbed(attempted, _NotPaused)
             since = time.time_ns()
             try:
                 for target in targets:
@@ -151,7 +164,7 @@ class Pause:
             self._engine.call("POST", f"/containers/{container['Id']}/pause", attempted="pause a container")
         except EngineError as error:
             if self._paused_state(container["Id"]).get("Status") != "running":
-                raise _disturbed(attempted) from None
+                raise _disturbed(attempted, _NotPaused) from None
             cause = f"the engine could not pause {name_of(container)} ({error.cause})"
             raise _Disturbed(attempted, cause, "Run again, or use a dump command") from error
         self._paused_state(container["Id"])
@@ -205,6 +218,6 @@ def _health(state: Json) -> str:
     return str((state.get("Health") or {}).get("Status", "")) if state.get("Running") else ""
 
 
-def _disturbed(attempted: str) -> _Disturbed:
+def _disturbed(attempted: str, kind: type[_Disturbed] = _Disturbed) -> _Disturbed:
     cause = f"a container that uses the data started or stopped during each of {_ATTEMPTS} attempts"
-    return _Disturbed(attempted, cause, "Run again when the service is stable")
+    return kind(attempted, cause, "Run again when the service is stable")

@@ -251,6 +251,13 @@ class TestPause:
             "pause second",
         ]
 
+    def test_writers_that_start_before_the_copy_do_not_use_up_its_attempts(self, back_up, node):
+        late = ["a", "b", "c", "d"]
+        writer = node.containers["writer"]["State"]
+        node.on_pause = lambda state: state is writer and late and node.container(late.pop(), "files")
+        assert set(stored(back_up(group("files")))) == {"files"}
+        assert node.events.count("pause writer") == 5
+
     def test_a_writer_that_is_resumed_during_every_copy_fails_it(self, back_up, node, monkeypatch):
         def copy_tree(*paths, copy=partial_trees.copy, **options):
             copy(*paths, **options)

@@ -30,7 +30,9 @@ class Effect:
 
     @property
     def report(self) -> list[str]:
-        return [without_numbers(line) for line in re.findall(r"^  \S.*", self.output, re.MULTILINE)]
+        """The printed lines. Commands repeat the file of extra variables, which differs between the shapes."""
+        output = re.sub(r" -e @\S+/options\.json", "", self.output)
+        return [without_numbers(line) for line in re.findall(r"^  \S.*", output, re.MULTILINE)]
 
 
 def without_numbers(text: str) -> str:

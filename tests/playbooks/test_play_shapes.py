@@ -73,6 +73,13 @@ class Trial:
         self.start.restore()
         return effect_of(self.site, self.role, self.options, "--limit=m1")
 
+    def switch_off(self, name):
+        """One host stays up, because Ansible ends a play without hosts before any role begins."""
+        hosts = self.site.world.hosts
+        hosts[name]["unreachable"] = "it is off"
+        if all(host.get("unreachable") for host in hosts.values()):
+            hosts["m1"]["unreachable"] = ""
+
     def require_refusal(self, effect, keyword):
         assert effect.has_failed and f"'{keyword}'" in effect.output.partition("fatal: ")[2], effect.output
         assert self.site.everything() == self.before, effect.output
@@ -118,10 +125,10 @@ def test_imported_after_fact_gathering_has_lost_a_host(trial):
     hosts = trial.hosts
     if trial.role in ON_NAMED_HOST:
         hosts = options[f"{trial.role}_host"] = f"{hosts}:{dead}"
-    trial.site.world.hosts[dead]["unreachable"] = "it is off"
+    trial.switch_off(dead)
     expected = effect_of(trial.site, trial.role, options)
     trial.start.restore()
-    trial.site.world.hosts[dead]["unreachable"] = "it is off"
+    trial.switch_off(dead)
     effect = trial.run(hosts, gather_facts=True, tasks=[role_task("import_role", trial.role, vars=options)])
     assert effect == expected, effect.output
 

@@ -107,6 +107,8 @@ def begin(play: Play) -> RestoreRequest:
     host = _select_host(play, chosen)
     if problem := _host_problem(host, play.infos, play.delegates):
         remedy = "Set restore_host to the inventory host that will be the first manager"
+        if host in play.delegates:
+            remedy += f", or add {host} to the play's 'hosts'"
         raise Refused("restore a swarm", problem, remedy)
     if not site.swarm_archive and not chosen:
         remedy = "Set swarm_archive, or swarm_recovery_point to restore the data too"

@@ -108,6 +108,11 @@ def may_run(place: SchedulerNode, template: Json) -> bool:
     return (place.node.state, place.node.availability) == ("ready", "active") and qualifies(place, template)
 
 
+def eligible_nodes(places: t.Iterable[SchedulerNode], spec: Json) -> tuple[str, ...]:
+    """The IDs of the nodes that may run the tasks of a service now."""
+    return tuple(place.node.id for place in places if may_run(place, spec["TaskTemplate"]))
+
+
 def qualifies(place: SchedulerNode, template: Json) -> bool:
     """Whether a node meets the constraints, platforms and drivers of a task template, whatever its state and availability."""
     placement: Json = template.get("Placement") or {}

@@ -15,7 +15,7 @@ import typing as t
 from ..encoding import Json
 from ..engine.host_storage import HostStorage
 from ..engine.model import Node, Task
-from ..engine.placement import ENDED, REPLACED, constraints_of, may_run
+from ..engine.placement import ENDED, REPLACED, constraints_of, eligible_nodes
 from ..engine.purpose import restart_condition
 from ..engine.storage import LocalData
 from .node_map import Machine, successor_of
@@ -194,8 +194,7 @@ class ParkedService:
 
     @functools.cached_property
     def _eligible(self) -> tuple[str, ...]:
-        template = without_parking(self.service["Spec"])["TaskTemplate"]
-        return tuple(place.node.id for place in self.workloads.places if may_run(place, template))
+        return eligible_nodes(self.workloads.places, without_parking(self.service["Spec"]))
 
     def _home(self, slot: ParkedSlot) -> Node | None:
         """The node with the data of a slot. A volume of that name on any other node may be an old copy."""

@@ -12,7 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import abandoned_tasks
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import may_run
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import eligible_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_service
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ApplicationsInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import TaskData, locate_data
@@ -89,7 +89,7 @@ class Observation:
 
     def eligible_nodes(self, spec: Json) -> set[str]:
         """The IDs of the nodes that may run the tasks of a service now."""
-        return {place.node.id for place in self.workloads.places if may_run(place, spec["TaskTemplate"])}
+        return set(eligible_nodes(self.workloads.places, spec))
 
     def abandoned(self, service_id: str) -> list[Task]:
         """The ended tasks of a server that should have a successor, and get none because of its restart policy."""

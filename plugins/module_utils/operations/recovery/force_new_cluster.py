@@ -27,6 +27,7 @@ from ...argspec import VOLUMES
 from ...engine.activity import abandoned_tasks
 from ...engine.host_storage import HOST_STORAGE, HostStorage
 from ...engine.model import Task, version_tuple
+from ...engine.placement import SchedulerNode, eligible_nodes
 from ...engine.running_tasks import by_service
 from ...engine.storage import Policy, bind_paths
 from ...engine.survey import DECISIVE
@@ -38,7 +39,7 @@ from ...module import Host
 from ...raft.editor.cut import append
 from ...raft.seal import RaftKeys
 from ...raft.snapshot import newest_snapshot_index
-from ...raft.workloads import StoredWorkloads, api_service, api_task, stored_workloads
+from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, stored_workloads
 from ...results.forced_cluster import Peer, RecoveryFindings, ReplacedState, TakenOver
 from ...results.info import CONFIGURATION
 from ...state.directory import utc_stamp
@@ -111,9 +112,11 @@ def incomplete_services(stored: StoredWorkloads) -> list[str]:
     running = {task["ServiceID"] for task in wanted if task["Status"]["State"] == "running"}
     waiting = {task["ServiceID"] for task in wanted if task["Status"]["State"] != "running"}
     histories = by_service(Task.from_api(api_task(task)) for task in stored.tasks.values())
+    places = [SchedulerNode.from_api(api_node(node)) for node in stored.nodes.values()]
     for key, service in stored.services.items():
         spec = api_service(service)["Spec"]
-        if "Global" in spec["Mode"] and abandoned_tasks(spec, histories[key]):
+        ended = abandoned_tasks(spec, histories[key]) if "Global" in spec["Mode"] else []
+        if any(task.node_id in eligible_nodes(places, spec) for task in ended):
             waiting.add(key)
     incomplete = (service for key, service in stored.services.items() if key in waiting or key not in running)
     return sorted(api_service(service)["Spec"]["Name"] for service in incomplete)

@@ -32,3 +32,16 @@ def test_by_desired_and_actual_state(tasks: list[tuple[int, int]], is_incomplete
         for number, (desired, state) in enumerate(tasks)
     }
     assert incomplete_services(StoredWorkloads({"id": Region.of(service)}, stored, {}, {})) == ["web"] * is_incomplete
+
+
+@pytest.mark.parametrize(("availability", "expected"), [(0, ["agent"]), (2, [])], ids=["active", "drained"])
+def test_an_ended_global_task_counts_only_where_it_may_run(availability, expected):
+    never_restarted = message((1, message((1, b"image"))), (4, message((1, 0), (3, 1))))
+    annotations = message((1, b"agent"), (2, message((1, b"quorate.swarm.job"), (2, b"false"))))
+    service = message((1, b"id"), (3, message((1, annotations), (2, never_restarted), (4, b""))))
+    tasks = {
+        "1": Region.of(message((4, b"id"), (6, b"a"), (9, message((2, RUNNING))), (10, RUNNING))),
+        "2": Region.of(message((4, b"id"), (6, b"b"), (9, message((2, FAILED))), (10, SHUTDOWN))),
+    }
+    nodes = {"b": Region.of(message((1, b"b"), (3, message((4, availability))), (5, message((1, 2)))))}
+    assert incomplete_services(StoredWorkloads({"id": Region.of(service)}, tasks, nodes, {})) == expected

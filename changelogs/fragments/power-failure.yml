@@ -8,6 +8,7 @@ bugfixes:
   - restore, bring_nodes_back - a job of swarm-cronjob that is pinned to the ID of a replaced node no longer runs
     outside its schedule.
   - backup_data - keep the copy from before also if the backup meets a failing service between two crashes.
-  - rejoin_manager - ``health`` still fails afterwards for a task that had left its data on that host.
+  - health - a task that has left its data is still an error after a playbook has removed that host's former node entry.
+  - backup_data - a service in a crash loop no longer uses up the attempts of a paused copy before the copy begins.
 minor_changes:
   - bring_nodes_back - ``bring_nodes_back_send_back`` also starts tasks that their restart policy has left down.

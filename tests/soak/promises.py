@@ -26,7 +26,13 @@ _HOME = "quorate.swarm.home."
 #: These playbooks respect a restart policy that has left a server down.
 _AFTER_OUTAGE = ("unlock", "bring_nodes_back")
 #: Labels of the collection that are meant to stay.
-_LASTING = ("quorate.swarm.backup", "quorate.swarm.data.", _HOME, "quorate.swarm.maintained")
+_LASTING = (
+    "quorate.swarm.backup",
+    "quorate.swarm.data.",
+    "quorate.swarm.first-run.",
+    _HOME,
+    "quorate.swarm.maintained",
+)
 
 
 @dataclass(frozen=True)

@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement imp
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import data_label, locate_data
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.first_run import first_run_labels
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 
 
@@ -128,6 +129,14 @@ class History:
         self.former_entries[self.ids[host]] = host
         self.ids[host] += "+"
         self.containers = {key: each for key, each in self.containers.items() if each[0] != host}
+        return self
+
+    def remove_former_entries(self):
+        """Swarm deletes the tasks of a node with it."""
+        for node_id, host in self.former_entries.items():
+            self.labels[host].update(first_run_labels(self.workloads(), node_id, self.ids[host]))
+        self.tasks = [task for task in self.tasks if task.node_id not in self.former_entries]
+        self.former_entries = {}
         return self
 
     def _place(self, node_id, host, is_up):

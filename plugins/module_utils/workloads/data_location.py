@@ -26,6 +26,7 @@ from ..engine.storage import LocalData, Policy, local_data
 from ..errors import Refused
 from ..moment import moment
 from .current_copy import CurrentCopy, Evidence, TaskRun, current_copy
+from .first_run import FIRST_RUN, first_run_label
 from .node_map import Match, NodeMap
 from .overrides.parking_label import Parking
 from .overrides.placing_label import recorded_slots
@@ -135,7 +136,7 @@ class DataLocator:
         self._labelled: dict[str, dict[str, int]] = collections.defaultdict(dict)
         for node in self._nodes.values():
             for label, value in node.labels.items():
-                if label.startswith("quorate.swarm.data.") and _seconds(value):
+                if label.startswith(("quorate.swarm.data.", FIRST_RUN)) and _seconds(value):
                     holder = self._present(node.id) or node.id
                     self._labelled[label][holder] = max(_seconds(value), self._labelled[label].get(holder, 0))
         #: The services whose tasks use each copy now.
@@ -227,7 +228,9 @@ class DataLocator:
         found = {}
         for slot in {*slots, *recorded}:
             runs = [self.run_of(task) for task in slots.get(slot, ()) if has_started(task)]
-            runs = runs or [TaskRun(recorded.get(slot, ""))]
+            deleted = self._labelled.get(first_run_label(service["ID"], slot), {})
+            earlier = [TaskRun(node_id, deleted[node_id]) for node_id in sorted(deleted, key=deleted.__getitem__)]
+            runs = [*earlier, *runs] if runs else [TaskRun(recorded.get(slot, ""))]
             moved = (dataclasses.replace(run, node_id=self._present(run.node_id)) for run in runs)
             found[slot] = [run for run in moved if run.node_id]
         return found

@@ -26,8 +26,6 @@ class JoinStep:
     inherits: NodeSettings | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     #: What it gets if it replaces the nodes of several hosts.
     merged: NodeSettings | None = dataclasses.field(default=None, metadata=OMIT_NONE)
-    #: Node labels that keep what the task history of its former nodes proves.
-    data_labels: dict[str, str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     #: IDs of the former nodes after which restored volumes of the host are named.
     adopts: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 

@@ -6,16 +6,12 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
-from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import data_label
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Match
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import run_in_progress
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
@@ -85,8 +81,6 @@ def plan(play: Play) -> RejoinPlan:
         node_changes.require_joinable(attempted, swarm.view, info)
     address = _advertise_address(play.infos[target], play.address_of(target), target, swarm, replaced)
     join = joining.plan_join(play, target, swarm.view, replaced, rejoin=rejoins, address=address, attempted=attempted)
-    seen = Observation(play, dataclasses.replace(swarm, infos={**swarm.infos, target: info}))
-    join.step.data_labels = _data_labels(seen, {info.node_id, *join.step.replaces}) or None
     describe = _describe_rejoin if rejoins else _describe_cleanup
     lines, intent = describe(target, info, swarm, replaced)
     raft_address = swarm.view.raft_address
@@ -99,12 +93,6 @@ def plan(play: Play) -> RejoinPlan:
         reach=TcpEndpoint(host_of(raft_address), int(raft_address.rpartition(":")[2])),
         pending_intent=intent,
     )
-
-
-def _data_labels(seen: Observation, node_ids: t.Container[str]) -> dict[str, str]:
-    """Mark the data that tasks have left on these nodes as current. Swarm deletes the proof, their history, with a node."""
-    left = (task for tasks in seen.task_data.values() for task in tasks if task.can_return and task.home in node_ids)
-    return {data_label(task.service, task.slot): moment_text() for task in left}
 
 
 @PLANNER.phase(required=["__rejoin_manager_plan"])

@@ -55,7 +55,7 @@
   quorate.swarm.swarm_node:
     node: "{{ __swarm_joined.node_id }}"
     replaces: "{{ __swarm_step.replaces }}"
-    labels: "{{ __swarm_step.merged.labels | default(__swarm_step.data_labels | default(omit)) }}"
+    labels: "{{ __swarm_step.merged.labels | default(omit) }}"
     availability: "{{ __swarm_step.merged.availability | default(omit) }}"
   register: __swarm_replaced
   vars: *step

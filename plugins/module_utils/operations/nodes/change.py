@@ -25,7 +25,9 @@ from ...results.node import NodeDrain, NodeProgress, NodeResult, NodeSummary
 from ...state.directory import StateDir
 from ...wait import wait_for, watch
 from ...workloads import node_rules
+from ...workloads.first_run import first_run_labels
 from ...workloads.impact import Event, Impact, evicted_services, impact_of
+from ...workloads.node_map import Match, NodeMap
 from ...workloads.node_rules import SHORT_JOB
 from ...workloads.workload import Workloads, read_workloads
 from ..workloads.hold import NodeHolds, hold, release
@@ -105,8 +107,16 @@ class NodeChange:
             self.engine.nodes(), node, force=force, this_node_id=self.this_node_id
         )
         if not self.host.check:
+            successor = NodeMap({}, self.nodes).of(node.id, Match.ADDRESS)
+            if successor and successor.id != node.id:
+                self._keep_first_runs(node, successor)
             remove_node(self.engine, node, demote=demote, force=force, timeout=self.timeout)
         return self._result(True, _summary(node, node_rules.spec_of(node)), None)
+
+    def _keep_first_runs(self, former: Node, successor: Node) -> None:
+        labels = first_run_labels(self._workloads, former.id, successor.id)
+        if labels:
+            change_node(self.engine, successor, labels=labels, timeout=self.timeout)
 
     def _update(self, node: Node) -> NodeResult:
         role = self.params["role"]
@@ -177,6 +187,7 @@ class NodeChange:
                 change = {"availability": after["Availability"], "labels": labels}
                 change_node(self.engine, node, **change, timeout=self.timeout)
             for entry in former:
+                self._keep_first_runs(entry, node)
                 remove_node(self.engine, entry, demote=False, force=True, timeout=self.timeout)
         abandoned = remove_abandoned_joins(self.engine, self.nodes, role=node.role, check=self.host.check)
         changed = bool(after != before or former or carried or abandoned)

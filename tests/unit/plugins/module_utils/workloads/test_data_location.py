@@ -71,6 +71,22 @@ def test_one_task(name):
     assert history.summary() == [expected]
 
 
+@pytest.mark.parametrize(
+    ("visits", "expected"), [("ab", "left a"), ("abc", "left a"), ("aba", "at home a"), ("bab", "at home b")]
+)
+def test_the_removal_of_a_former_entry_changes_no_answer(visits, expected):
+    history = History().visit(visits).rejoin("a").start(visits[-1]).remove_former_entries()
+    assert history.summary() == [expected]
+    assert bool(history.labels["a"]) == (expected == "left a")
+
+
+def test_a_first_run_label_of_version_1_counts_until_the_user_decides():
+    history = History().visit("abbbbb")
+    history.labels["a"]["quorate.swarm.first-run.1.id-db.1"] = "2023-11-14T22:14:20.123456789Z"
+    assert history.summary() == ["left a"]
+    assert history.label("b").summary() == ["at home b"]
+
+
 def test_a_ready_node_that_was_not_inspected_leaves_a_doubt():
     history = History().visit("ab")
     history.uninspected.add("a")

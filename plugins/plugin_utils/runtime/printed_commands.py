@@ -8,6 +8,7 @@ Planners and modules write `ansible-playbook quorate.swarm.NAME` or `ansible HOS
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import os
 import re
@@ -15,6 +16,7 @@ import shlex
 import typing as t
 
 from ansible import context
+from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
@@ -49,6 +51,9 @@ _SITE_VARIABLE = re.compile(
 )
 #: Other group names are always repeated: they may come from a play or role, which a pasted command does not run.
 _GROUPS = {"swarm_managers_group": "swarm_managers", "swarm_workers_group": "swarm_workers"}
+#: These are repeated if a play or role sets them. A template in the hosts' settings may differ from host to host.
+_CONTROLLER_SETTINGS = ("swarm_escrow_file", "swarm_escrow_program", "swarm_data_repository")
+_HOST_SETTINGS = ("swarm_engine_service", "swarm_backup_directory")
 _PLAIN = re.compile(r"[\w./~-]+")
 #: What the user has allowed or requested for one run must not pass to another.
 _CONSENT = re.compile(r"_(confirmed|cancel|undo|in_place|replace_state|give_up|remedy|rerun_jobs|all_series)$|_allow_")
@@ -101,6 +106,20 @@ class PrintedCommands:
         paths = filter(os.path.isfile, (os.path.abspath(os.path.expanduser(each)) for each in given))
         return {path: self._plugin._loader.load_from_file(path) or {} for path in paths}
 
+    @functools.cached_property
+    def _play_settings(self) -> dict[str, t.Any]:
+        """The site's settings that come from the play or one of its roles, and not from the inventory."""
+        found = {}
+        for name in (*_CONTROLLER_SETTINGS, *_HOST_SETTINGS):
+            value = self._variables.get(name)
+            if not isinstance(value, str) or self.is_job:
+                continue
+            of_host = ansible_internals.raw_host_variables(self._variables, self._variables["inventory_hostname"])
+            if value != of_host.get(name):
+                with contextlib.suppress(AnsibleError):  # the task that needs the setting reports it
+                    found[name] = self._plugin._templar.template(value) if name in _CONTROLLER_SETTINGS else value
+        return found
+
     def _extra_variables(self, playbook: str) -> t.Iterator[str]:
         in_files: dict[str, t.Any] = {}
         for path, variables in self._files.items():
@@ -108,7 +127,7 @@ class PrintedCommands:
                 in_files.update(variables)
                 yield from ("-e", f"@{path}")
         groups = {name: self._variables.get(name) for name in _GROUPS if self._variables.get(name) != _GROUPS[name]}
-        for name, value in {**groups, **ansible_internals.extra_vars(self._plugin)}.items():
+        for name, value in {**groups, **self._play_settings, **ansible_internals.extra_vars(self._plugin)}.items():
             if is_plain_setting(name, value) and value != in_files.get(name):
                 yield from ("-e", f"{name}={value}")
 

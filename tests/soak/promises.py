@@ -157,7 +157,15 @@ def health_tells(
     lasting = {(problem.kind, problem.subject) for problem in before}
     for problem in after:
         runs = problem.service in running
-        is_covered = {DOWN: not runs, LEFT: runs, LOST: problem.service in backed_up, CUT: True, ALTERED: False}
+        # bring_back does not recreate a finished job, and a service that does not exist cannot start without its data.
+        exists = not state.swarm or problem.service in state.swarm.services
+        is_covered = {
+            DOWN: not runs,
+            LEFT: runs,
+            LOST: exists and problem.service in backed_up,
+            CUT: True,
+            ALTERED: False,
+        }
         if not is_covered[problem.kind] or (problem.kind, problem.subject) not in lasting:
             continue
         if run.status == 0 and problem.kind != CUT:

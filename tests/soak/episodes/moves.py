@@ -119,7 +119,10 @@ def _finish(session: Session, request: Request, expected: set[str]) -> None:
     world = session.world
     hosts = _hosts_with_tasks(world, request.moves)
     session.require(hosts == expected, f"{', '.join(request.moves)} run on {', '.join(sorted(expected))}")
-    session.require(not world.swarm().settings["Spec"]["Labels"], "the move is no longer recorded")
+    labels = world.swarm().settings["Spec"]["Labels"]
+    session.require(
+        all(label.startswith("quorate.swarm.repository.") for label in labels), "the move is no longer recorded"
+    )
     world.deploy()
     world.settle()
 

@@ -142,7 +142,8 @@ class TestRunningSwarm:
         time.sleep(2 * PROBATION)
         found = scene.findings()
         assert found.keys() >= expected
-        restart_as_advised(scene, found["service_name_unresolved", "late-name"]["remedy"])
+        remedy = found["service_name_unresolved", "late-name"]["remedy"]
+        restart_as_advised(scene, remedy.rpartition("If that does not help: ")[2])
         wait_for_containers("running")
         time.sleep(2 * PROBATION)
         assert not scene.findings().keys() & expected

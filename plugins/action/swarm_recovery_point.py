@@ -16,6 +16,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.severity import severities_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
@@ -83,7 +84,8 @@ class ActionModule(ActionBase):
             )
             for warning in () if self._task.check_mode else catalog.tidy():
                 self._display.warning(printable(warning))
-            return t.cast(Json, encode(self._run_step(catalog, args, settings)))
+            answer = self._run_step(catalog, args, settings)
+            return {**encode(answer), **severities_entry(answer)}
         except SwarmError as error:
             return failure(error)
         except OSError as error:

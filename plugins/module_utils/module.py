@@ -23,6 +23,7 @@ from .host.daemon import Daemon
 from .host.data_root import state_directory
 from .host.requirements import search_path
 from .host.runner import Runner
+from .severity import severities_entry
 from .state.directory import StateDir
 from .wait import wait_for
 
@@ -56,7 +57,7 @@ class Host:
 
     def report(self, result: object) -> None:
         """Add the fields of a type in results/ to the module's result. They are returned even if it fails later."""
-        self.known.update(encode(result))
+        self.known.update(encode(result), **severities_entry(result))
 
     @functools.cached_property
     def engine(self) -> Engine:

@@ -60,6 +60,10 @@ missing_paths: {description: As of M(quorate.swarm.swarm_data_restore)., returne
 notes: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: str}
 staged: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: dict}
 steps: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: dict}
+severities:
+  description: V(warning) or V(error) for each such line of this result, by its path of keys and indexes.
+  returned: when there are such lines
+  type: dict
 """
 
 import typing as t

@@ -209,6 +209,10 @@ staged:
     progress: {description: "V(downloaded), V(moving), V(moved), or V(unused) if there is nothing whole to move.", type: str}
     set_aside: {description: The volume or path for the previous content. Empty before the move and without such content., type: str}
 steps: {description: The C(step) and the C(seconds) of each phase., returned: success, type: list, elements: dict}
+severities:
+  description: V(warning) or V(error) for each such line of this result, by its path of keys and indexes.
+  returned: when there are such lines
+  type: dict
 """
 
 import typing as t

@@ -84,6 +84,10 @@ error_details:
   description: Details of the error. C(rolled_back) is V(true) if the previous state was restored.
   returned: failure
   type: dict
+severities:
+  description: V(warning) or V(error) for each such line of this result, by its path of keys and indexes.
+  returned: when there are such lines
+  type: dict
 """
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, UNLOCK_KEYS, WAIT

@@ -88,4 +88,8 @@ failures:
   returned: when a decision was made
   type: list
   elements: str
+severities:
+  description: V(warning) or V(error) for each such line of this result, by its path of keys and indexes.
+  returned: when there are such lines
+  type: dict
 """

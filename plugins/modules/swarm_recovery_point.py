@@ -178,4 +178,8 @@ undo:
 retention_lines: {description: What else retention has removed or kept., returned: with V(store), type: list, elements: str}
 retention_problem: {description: Why retention failed. Empty if it did not., returned: with V(store), type: str}
 is_retention_postponed: {description: Whether it failed only because the repository was locked or not checked., returned: with V(store), type: bool}
+severities:
+  description: V(warning) or V(error) for each such line of this result, by its path of keys and indexes.
+  returned: when there are such lines
+  type: dict
 """

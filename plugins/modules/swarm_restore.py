@@ -265,6 +265,10 @@ error_details:
     - With several obstacles, C(obstacles) has their messages. RV(error) and the other details are those of the first.
   returned: failure
   type: dict
+severities:
+  description: V(warning) or V(error) for each such line of this result, by its path of keys and indexes.
+  returned: when there are such lines
+  type: dict
 """
 
 import typing as t

@@ -10,6 +10,8 @@ from typing import Iterator
 
 #: Stands for the part of a message that is known only at run time.
 UNKNOWN = "{}"
+#: What these functions put before their argument.
+LABELS = {"warning": "WARNING: ", "failed": "FAILED: "}
 
 
 def text_of(node: ast.AST, constants: dict[str, str]) -> str:
@@ -22,6 +24,8 @@ def text_of(node: ast.AST, constants: dict[str, str]) -> str:
 
 def strings_in(node: ast.AST, constants: dict[str, str]) -> Iterator[str]:
     """The strings of a module without its docstrings, with the strings that were assigned before filled in."""
+    if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in LABELS and node.args:
+        yield LABELS[node.func.id] + constants.get(ast.unparse(node.args[0]), text_of(node.args[0], constants))
     if isinstance(node, (ast.JoinedStr, ast.Constant)):
         yield text_of(node, constants)
         for part in ast.iter_child_nodes(node):

@@ -18,7 +18,7 @@ from typing import Any, Iterator
 import pytest
 
 from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
-from ansible_collections.quorate.swarm.tests.unit.source_strings import strings_in
+from ansible_collections.quorate.swarm.tests.unit.source_strings import LABELS, strings_in
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = sorted(path for pattern in ("README.md", "docs/**/*.md", "roles/*/README.md") for path in ROOT.glob(pattern))
@@ -63,7 +63,9 @@ def is_printed(quotation: str, files: list[tuple[str, str]]) -> bool:
     """Whether one message has all parts of the quotation, in order."""
     parts = [part.strip() for part in VARIABLE_PART.split(" ".join(quotation.split()))]
     pattern = re.compile(".*".join(map(re.escape, parts)))
-    words = sorted(" ".join(parts).split(), key=len, reverse=True)
+    words = sorted(
+        (word for word in " ".join(parts).split() if f"{word} " not in LABELS.values()), key=len, reverse=True
+    )
     likeliest_first = sorted(files, key=lambda file: max(parts, key=len) not in file[0])
     for source, suffix in likeliest_first:
         if all(word in source for word in words) and any(map(pattern.search, messages_in(source, suffix))):

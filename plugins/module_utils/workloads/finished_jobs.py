@@ -9,6 +9,7 @@ import typing as t
 
 from ..engine.activity import Activity
 from ..engine.placement import qualifies
+from ..severity import warning
 from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import PARKED
 from .workload import Workloads
@@ -41,8 +42,10 @@ def global_reruns(workloads: Workloads, node_ids: t.Container[str]) -> list[str]
         names = sorted(place.node.hostname for place in places if qualifies(place, spec["TaskTemplate"]))
         if names:
             lines.append(
-                f"WARNING: Swarm will run the {activity.value} job {spec['Name']} again if {' or '.join(names)} joins as a "
-                "new node, because it is global. To prevent that, remove the service before the host joins"
+                warning(
+                    f"Swarm will run the {activity.value} job {spec['Name']} again if {' or '.join(names)} joins as a "
+                    "new node, because it is global. To prevent that, remove the service before the host joins"
+                )
             )
     return sorted(lines)
 
@@ -54,7 +57,9 @@ def reruns_after_removal(workloads: Workloads, node_ids: t.Container[str]) -> li
         name = service["Spec"]["Name"]
         if hosts := [workloads.hostname(node_id) for node_id in workloads.anchors_of(service) if node_id in node_ids]:
             lines.append(
-                f"WARNING: Swarm may run the finished job {name} again when the node of {' or '.join(hosts)} is removed, "
-                f"because its constraints have changed. To prevent that, first run: docker service scale {name}=0"
+                warning(
+                    f"Swarm may run the finished job {name} again when the node of {' or '.join(hosts)} is removed, "
+                    f"because its constraints have changed. To prevent that, first run: docker service scale {name}=0"
+                )
             )
     return sorted(lines)

@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observa
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.stopped_servers import Restart
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity, warning, with_severity
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, PlannerPhase
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, swarms_of
@@ -193,7 +194,7 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
     if unchecked:
         summary += f"; data, ports and networks were not checked on {abridged(unchecked, _MOST_NAMES)}"
     plan.lines.append(f"{title}: {summary}")
-    plan.lines += [f"WARNING: {sentence}." for sentence in tasks.unconfirmed(seen)]
+    plan.lines += [warning(f"{sentence}.") for sentence in tasks.unconfirmed(seen)]
     plan.lines += network.not_checked(seen)
     plan.stats.not_checked.extend(unchecked)
     warnings = []
@@ -207,11 +208,11 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
         )
         if each.fails:
             text = f"{problem.kind} ({problem.subject}): {problem.message}{reason}. {problem.remedy}"
-            plan.lines.append(f"FAILED {text}")
+            plan.lines.append(with_severity(f"FAILED {text}", Severity.ERROR))
             _fail(plan, cluster_id, text)
         else:
             warnings.append(
-                Notice(f"WARNING {problem.kind}", problem.subject, problem.message + reason, problem.remedy)
+                Notice(Severity.WARNING, problem.kind, problem.subject, problem.message + reason, problem.remedy)
             )
     plan.lines += merged_lines(warnings)
 

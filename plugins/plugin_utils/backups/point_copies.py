@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
     detail,
+    prefixed,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
@@ -49,7 +50,8 @@ def report_copies(cluster_id: str, outcome: Outcome[CopiedPoints], summary: Plan
         for line in _lines(copy, check=check):
             # Retention usually does the same in every repository.
             is_repeated = line in summary.lines and line.startswith(("Removed", "Kept"))
-            summary.lines.append(detail(f"copy {label}: {line}") if is_repeated else f"copy {label}: {line}")
+            labelled = prefixed(f"copy {label}: ", line)
+            summary.lines.append(detail(labelled) if is_repeated else labelled)
         if copy.problems:
             summary.failures.append(f"swarm {cluster_id}: the copy {label} FAILED. {' '.join(copy.problems)}")
     return [CopyStats(cluster_id, copy.place.label, not copy.problems, copy.copied) for copy in copies]

@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyFacts, UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rotate_unlock_key import (
     RotateUnlockKeyOptions,
 )
@@ -70,9 +71,12 @@ class Rotation:
         verified = f"the key file of {', '.join(self.hosts)} {state}"
         older = " and ".join(self.older)
         if older and self.missing:
-            return (
-                f"{verified}; WARNING: {', '.join(self.missing)} did not take part, and needs {older} from the escrow "
-                "to come back; run this again afterwards"
+            return prefixed(
+                f"{verified}; ",
+                warning(
+                    f"{', '.join(self.missing)} did not take part, and needs {older} from the escrow "
+                    "to come back; run this again afterwards"
+                ),
             )
         return f"{verified}; {older} retired" if older else verified
 

@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
     Stray,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import MoveStep, constraint_change
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 #: The registered steps in their order, each with the host on which it runs.
@@ -163,12 +164,14 @@ class MoveCourse:
             yield from (f"  {line}" for line in step.stack_lines)
             for job in (each for each in self._records[-1].services if each.activity is Activity.FINISHED):
                 yield (
-                    f"WARNING: the finished job {job.name} was scaled to 0. A deployment will run it again, "
-                    "unless its stack file has replicas: 0"
+                    warning(
+                        f"the finished job {job.name} was scaled to 0. A deployment will run it again, "
+                        "unless its stack file has replicas: 0"
+                    )
                 )
         elif self.is_settled:
             yield f"The move of {step.title} was taken back. The current data is on {step.source.name}"
-        yield from (f"WARNING: {warning}" for warning in self._warnings())
+        yield from (warning(text) for text in self._warnings())
 
     def _warnings(self) -> t.Iterator[str]:
         yield from self._kept_copies()

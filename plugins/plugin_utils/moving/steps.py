@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_tasks
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import TaskLayout
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import TargetChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import api_host
 
 
@@ -172,8 +173,10 @@ def hold_lines(step: MoveStep, before: Workloads) -> t.Iterator[str]:
             yield f"  service {effect.service} will be held on {step.source.name} during the copy"
         elif effect.fate is Fate.LEAVES_DATA:
             yield (
-                f"WARNING: service {effect.service} cannot be held on {step.source.name} during the copy "
-                f"({effect.obstacle}). If that node fails, Swarm can start it without its data"
+                warning(
+                    f"service {effect.service} cannot be held on {step.source.name} during the copy "
+                    f"({effect.obstacle}). If that node fails, Swarm can start it without its data"
+                )
             )
 
 
@@ -215,4 +218,4 @@ def unfinished_lines(step: MoveStep) -> t.Iterator[str]:
     else:
         yield f"Will take back the move of {step.title}, and start the services on the data of {source}"
         if move.phase is MovePhase.STARTED or (move.may_be_in_place and step.discards_writes):
-            yield f"WARNING: they may have accepted writes on {target}, which the data of {source} lacks"
+            yield warning(f"they may have accepted writes on {target}, which the data of {source} lacks")

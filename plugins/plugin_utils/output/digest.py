@@ -6,13 +6,18 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import threading
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import with_staying_tasks_counted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Line, Row, brief_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    Line,
+    Row,
+    Severity,
+    brief_of,
+    severity_of,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NextStep, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import hosts_of
 
@@ -20,8 +25,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 SUMMARY_IS_ACTIVE = threading.Event()
 #: The key of a Digest in the result of the task.
 DIGEST = "digest"
-WARNING = re.compile(r"\s*(\S+: |copy .*?: )?(WARNING|Warning|NOT READ)\b")
-ERROR = re.compile(r"\s*(ERROR|FAILED)\b")
 
 
 @dataclasses.dataclass
@@ -31,6 +34,7 @@ class Part:
     text: str = ""
     headings: list[str] = dataclasses.field(default_factory=list)
     cells: list[str] = dataclasses.field(default_factory=list)
+    severity: Severity = Severity.INFO
 
 
 @dataclasses.dataclass
@@ -39,14 +43,15 @@ class Digest:
 
     parts: list[Part] = dataclasses.field(default_factory=list)
     verdict: list[str] = dataclasses.field(default_factory=list)
-    problems: list[str] = dataclasses.field(default_factory=list)
+    problems: list[Part] = dataclasses.field(default_factory=list)
     next_step: NextStep | None = None
     node_names: list[list[str]] = dataclasses.field(default_factory=list)  #: pairs of host name and inventory name
     services: list[str] = dataclasses.field(default_factory=list)  #: their names, which must not be taken for nodes
 
     def mark_as_intermediate(self) -> None:
         """Print everything at once: the operation is only a step of another one, which has the verdict."""
-        self.parts += [Part(f"  {line}") for line in (*self.verdict, *self.problems)]
+        self.parts += [Part(f"  {line}") for line in self.verdict]
+        self.parts += [Part(f"  {problem.text}", severity=problem.severity) for problem in self.problems]
         self.verdict, self.problems, self.next_step = [], [], None
 
 
@@ -78,10 +83,14 @@ def digest_of(plan: Plan, names: Digest, heading: str, complete: t.Callable[[str
         for item in items:
             if not isinstance(item, str):
                 digest.parts.append(Part(headings=list(item), cells=[finish(cell) for cell in item.values()]))
-            elif is_report and (WARNING.match(item) or ERROR.match(item) or item in plan.failures):
-                digest.problems.append(finish(item.strip()))
+                continue
+            severity = severity_of(line)
+            if severity is Severity.INFO:
+                severity = Severity.ERROR if is_report and item in plan.failures else severity_of(item)
+            if is_report and severity is not Severity.INFO:
+                digest.problems.append(Part(finish(item.strip()), severity=severity))
             else:
-                digest.parts.append(Part(f"  {finish(item)}"))
+                digest.parts.append(Part(f"  {finish(item)}", severity=severity))
     return digest
 
 

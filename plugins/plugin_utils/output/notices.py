@@ -10,7 +10,7 @@ import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity, condensed, with_severity
 
 #: How a node reports a parked task that needs no attention (module_utils/operations/recovery/park.py).
 _STAYS = re.compile(r"\S+: (\S+) will stay with its data \([^()]*\)")
@@ -20,7 +20,8 @@ _STAYS = re.compile(r"\S+: (\S+) will stay with its data \([^()]*\)")
 class Notice:
     """A problem of one host, service or network."""
 
-    heading: str  #: severity and kind
+    severity: Severity
+    kind: str
     subject: str
     message: str
     remedy: str
@@ -31,7 +32,7 @@ def merged_lines(notices: t.Iterable[Notice]) -> list[str]:
     groups: dict[tuple[str, ...], list[Notice]] = {}
     for notice in notices:
         around_subject = re.split(rf"(?<![\w-]){re.escape(notice.subject)}(?![\w-])", notice.remedy)
-        groups.setdefault((notice.heading, notice.message, *around_subject), []).append(notice)
+        groups.setdefault((notice.severity.name, notice.kind, notice.message, *around_subject), []).append(notice)
     return [_line(group) for group in groups.values()]
 
 
@@ -40,7 +41,8 @@ def _line(group: list[Notice]) -> str:
     remedy = first.remedy
     if any(notice.remedy != remedy for notice in group):
         remedy = f"For {first.subject}, and likewise for the others: {remedy}"
-    return f"{first.heading} ({', '.join(notice.subject for notice in group)}): {first.message}. {remedy}"
+    subjects = ", ".join(notice.subject for notice in group)
+    return with_severity(f"{first.severity.name} {first.kind} ({subjects}): {first.message}. {remedy}", first.severity)
 
 
 def with_staying_tasks_counted(lines: t.Sequence[str]) -> list[str]:

@@ -9,6 +9,7 @@ import dataclasses
 import re
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
+from ansible_collections.quorate.swarm.plugins.module_utils.severity import severities_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 CHECKS_PASSED = "All checks passed."
@@ -74,6 +75,7 @@ def _result(operation: str, plan: Plan, play: Play) -> Json:
         "failures": [printable(failure) for failure in plan.failures],
         "decided_at": play.now,
     }
+    result.update(severities_entry({name: value for name, value in vars(plan).items() if name in result}))
     if plan.stats is not None:
         result["ansible_stats"] = {
             "data": {f"quorate_{plan.STATS_NAME or operation}": encode(plan.stats)},

@@ -9,10 +9,11 @@ import enum
 import itertools
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import ERROR, WARNING, Part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.layout import table, wrap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.node_names import NodeNames
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NextStep
 
 _INDENT = "  "
@@ -26,11 +27,8 @@ class Tone(enum.Enum):
     NOTICE = enum.auto()
     ERROR = enum.auto()
 
-    @classmethod
-    def of(cls, line: str) -> Tone:
-        if WARNING.match(line):
-            return cls.NOTICE
-        return cls.ERROR if ERROR.match(line) else cls.PLAIN
+
+_TONES = {Severity.INFO: Tone.PLAIN, Severity.WARNING: Tone.NOTICE, Severity.ERROR: Tone.ERROR}
 
 
 class Screen:
@@ -43,8 +41,6 @@ class Screen:
 
     def say(self, text: str, tone: Tone = Tone.PLAIN, *, verbatim: bool = False) -> None:
         """Print text that may come from a host. Further lines are indented, so that they cannot pass for ours."""
-        if Tone.of(text) is not Tone.PLAIN:
-            self.problems += 1
         for number, raw in enumerate(text.splitlines()):
             line = ("    " if number else "") + printable(raw)
             for each in [line] if verbatim else wrap(self.names.in_text(line), self._width):
@@ -56,7 +52,8 @@ class Screen:
                 self._show_table(headings, [self._cells(part) for part in group])
             else:
                 for part in group:
-                    self.say(part.text, Tone.of(part.text))
+                    self.problems += part.severity is not Severity.INFO
+                    self.say(part.text, _TONES[part.severity])
 
     def suggest(self, step: NextStep) -> None:
         text = str(step)

@@ -11,9 +11,10 @@ import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, Part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.screen import Screen, Tone
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NextStep
 
 #: Seconds between two lines about the same wait, and for which a report's problems may wait for the end of the run.
@@ -78,7 +79,7 @@ class Progress:
         self._has_errors = False
         self._has_changed = False
         self._verdict: list[str] = []
-        self._problems: list[str] = []  # not printed yet
+        self._problems: list[Part] = []  # not printed yet
         self._problems_since = 0.0
         self._next_step: NextStep | None = None
         self.steps: dict[str, RunningTask] = {}
@@ -120,7 +121,7 @@ class Progress:
         self._keep(digest.problems)
         if digest.verdict or digest.next_step:
             self._next_step = digest.next_step
-        self.note_reported([*(part.text for part in digest.parts), *digest.verdict, *digest.problems])
+        self.note_reported([*(part.text for part in (*digest.parts, *digest.problems)), *digest.verdict])
 
     def print_result(self) -> None:
         """Print the verdict and the problems that were kept for the end."""
@@ -129,15 +130,14 @@ class Progress:
         self._verdict = []
         self._print_problems()
 
-    def _keep(self, problems: t.Iterable[str]) -> None:
+    def _keep(self, problems: t.Iterable[Part]) -> None:
         if not self._problems:
             self._problems_since = self._clock()
         self._problems += problems
 
     def _print_problems(self) -> None:
         """Errors come last, nearest to the prompt."""
-        for line in sorted(self._problems, key=lambda line: Tone.of(line) is not Tone.NOTICE):
-            self._screen.say(line, Tone.NOTICE if Tone.of(line) is Tone.NOTICE else Tone.ERROR)
+        self._screen.show(sorted(self._problems, key=lambda problem: problem.severity is Severity.ERROR))
         self._problems = []
 
     def note_reported(self, lines: t.Iterable[str]) -> None:
@@ -210,7 +210,7 @@ class Progress:
             if step.is_ours and step.is_silent:  # a verdict on the whole run: its task and host mean nothing
                 lines = [self._shortened(line) for line in failure.message.splitlines() if not self._is_reported(line)]
                 if lines:
-                    self._keep(["ERROR: " + "\n".join(lines)])
+                    self._keep([Part("ERROR: " + "\n".join(lines), severity=Severity.ERROR)])
             else:
                 self._print_failure(failure, hosts)
             self.note_reported([failure.message])
@@ -218,6 +218,7 @@ class Progress:
 
     def _print_failure(self, failure: Failure, hosts: t.Collection[str]) -> None:
         tone = Tone.ERROR if failure.handling is Handling.FATAL else Tone.NOTICE
+        self._screen.problems += failure.handling is Handling.FATAL
         self._causes.append(_normalized(failure.message.partition("\n")[0]))
         names = ", ".join(sorted(set(hosts)))
         if failure.is_unreachable and failure.handling is Handling.DEFERRED:  # usual in a recovery

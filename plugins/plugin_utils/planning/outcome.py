@@ -8,6 +8,7 @@ from __future__ import annotations
 import functools
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.severity import with_severities
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 
 T_co = t.TypeVar("T_co", covariant=True)
@@ -78,7 +79,7 @@ class Outcome(t.Generic[T_co]):
 
     def read_as(self, kind: type[U]) -> U:
         """Parse the result however the task ended, for the facts that a module also returns when it fails."""
-        return self._decode(kind, self._registered, self._path)
+        return self._decode(kind, with_severities(self._registered), self._path)
 
     def _decode(self, kind: type[U], value: t.Any, path: str) -> U:
         return decode(kind, value, path)

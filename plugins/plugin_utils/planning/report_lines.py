@@ -9,6 +9,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import QuorumHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import failed, prefixed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays
@@ -44,10 +45,10 @@ def report_swarms(
         subject = f"swarm {swarm.cluster_id} {location}"
         outcome = outcomes.get(swarm.host or "")
         if not swarm.problem and outcome and outcome.value is not None:
-            report.lines.append(f"{subject}: {describe(outcome.value)}")
+            report.lines.append(prefixed(f"{subject}: ", describe(outcome.value)))
             continue
         problem = swarm.problem or (outcome.cause if outcome else "") or "the host did not answer"
-        failure = f"{subject}: FAILED: {problem}"
+        failure = prefixed(f"{subject}: ", failed(problem))
         report.lines.append(failure)
         report.failures.append(failure)
     report.failures += [f"host {host}: FAILED: {problem}" for host, problem in strays(infos, swarms).items() if problem]

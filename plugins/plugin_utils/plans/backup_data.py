@@ -65,6 +65,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
     condensed,
     detail,
+    warning,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup_data import BackupDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
@@ -178,7 +179,7 @@ def plan(play: Play) -> BackupDataPlan:
         decided.searches.update(point.selection.searches)
         if play.check:
             decided.lines += plan_lines(point)
-        decided.lines += [f"WARNING: {each.limitation}" for each in point.images.images.values() if each.limitation]
+        decided.lines += [warning(image.limitation) for image in point.images.images.values() if image.limitation]
     return decided
 
 
@@ -368,15 +369,15 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *(note for result in results for note in result.notes),
         *_failed_during_pauses(play, new),
     ]
-    summary.lines += [f"WARNING: {note}" for note in notes]
+    summary.lines += [warning(note) for note in notes]
     if stored.removed:
         summary.lines.append(f"Removed older recovery points: {', '.join(stored.removed)}")
     summary.lines += stored.retention_lines
     if stored.damage:
-        summary.lines.append(f"WARNING: {stored.damage}")
+        summary.lines.append(warning(stored.damage))
         summary.failures.append(f"{subject}: {SEE_REPORT}")
     if stored.is_retention_postponed:
-        summary.lines.append(f"WARNING: retention is left to the next backup. {stored.retention_problem}")
+        summary.lines.append(warning(f"retention is left to the next backup. {stored.retention_problem}"))
     elif stored.retention_problem:
         summary.failures.append(f"{subject}: the recovery point is stored, but: {stored.retention_problem}")
     verdict = "would be INCOMPLETE" if play.check else f"{point.id} is INCOMPLETE"

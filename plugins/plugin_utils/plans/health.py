@@ -44,7 +44,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volume_lines 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    Severity,
+    prefixed,
     with_brief,
+    with_severity,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
@@ -271,8 +274,8 @@ def _report_lines(result: HealthResult, fatal: t.Container[str], managers: t.Con
             lines.append(with_brief(f"  {swarm.restore_window}", swarm.restore_window))
         if swarm.data:
             lines += volume_lines(swarm.data)
-        lines += [with_brief(f"  {line}", line + where) for line in _finding_lines(swarm.findings, fatal)]
-    lines += [f"ERROR {error}" for error in _inventory_errors(result)]
+        lines += [with_brief(prefixed("  ", line), line + where) for line in _finding_lines(swarm.findings, fatal)]
+    lines += [with_severity(f"ERROR {error}", Severity.ERROR) for error in _inventory_errors(result)]
     lines += [_stray_line(other, result.swarms, managers) for other in result.others if not other.problem]
     return lines
 
@@ -288,8 +291,9 @@ def _stray_line(other: StrayHost, swarms: t.Sequence[SwarmHealth], managers: t.C
         remedy = f"To make it a manager: {rejoin_command(other.host)}"
     else:
         remedy = "If it was a manager, its vote is lost, and it cannot join before quorum_lost is fixed"
-    return (
-        f"WARNING host {other.host}: the inventory lists it as a manager, but it is in no swarm{data_root}. {remedy}."
+    return with_severity(
+        f"WARNING host {other.host}: the inventory lists it as a manager, but it is in no swarm{data_root}. {remedy}.",
+        Severity.WARNING,
     )
 
 
@@ -298,9 +302,13 @@ def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str]) -> li
 
     A finding that fails the run keeps its own line, which the error refers to. Others share one if they are alike.
     """
-    lines = [f"{finding.severity.upper()} {_describe(finding)}" for finding in findings if finding.severity in fatal]
+    lines = [
+        with_severity(f"{finding.severity.upper()} {_describe(finding)}", Severity(finding.severity))
+        for finding in findings
+        if finding.severity in fatal
+    ]
     notices = (
-        Notice(f"{finding.severity.upper()} {finding.id}", finding.object, finding.what, f"{finding.remedy}.")
+        Notice(Severity(finding.severity), finding.id, finding.object, finding.what, f"{finding.remedy}.")
         for finding in findings
         if finding.severity not in fatal
     )

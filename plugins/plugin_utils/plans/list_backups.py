@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.ov
     RepositoryOverview,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists import archive_lines, point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity, warning, with_severity
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.list_backups import ListBackupsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -80,7 +81,7 @@ class BackupList(Plan):
         if repository.points or not repository.problems:
             self.lines += point_lines(repository.name, repository.points)
         if repository.damage:
-            self.lines.append(f"WARNING: {repository.damage}")
+            self.lines.append(warning(repository.damage))
 
 
 @PLANNER.phase(scope=Scope.HOST, settings=["copy"])
@@ -142,7 +143,7 @@ def report(play: Play) -> BackupList:
     for number, repository in enumerate(repositories):
         if repository not in repositories[:number]:  # swarms may share some
             found.add_points(repository)
-    unread = [f"NOT READ: {each.place}: {each.problem}" for each in found.unread]
+    unread = [with_severity(f"NOT READ: {source.place}: {source.problem}", Severity.WARNING) for source in found.unread]
     found.lines += unread
     if play.options_for(ListBackupsOptions).require_all or not (found.archives or found.points):
         found.failures = unread

@@ -43,6 +43,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.scheduler import SwarmScheduler
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import describe_work, require_work
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import failed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
@@ -62,7 +63,7 @@ def plan(play: Play) -> MaintainPlan:
     decided = MaintainPlan(run=moment_text(play.now), work=describe_work(options), turns={turn: {} for turn in TURNS})
     for swarm in swarms:
         SwarmScheduler(play, swarm, decided).schedule()
-    decided.lines += [f"FAILED: {reason}" for reason in decided.left_out]
+    decided.lines += [failed(reason) for reason in decided.left_out]
     decided.fresh = any(decided.turns[turn] for turn in NEW_TURNS)
     if decided.nodes:
         decided.intent = f"{len(decided.nodes)} node(s) will be maintained, in each swarm one after the other."

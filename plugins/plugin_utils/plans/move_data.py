@@ -38,6 +38,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import 
     unfinished_lines,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Targets, lost_data, source_inquiries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_data import MoveDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, NextStep, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
@@ -162,12 +163,12 @@ def plan(play: Play) -> MovePlan:
         planned.lines += [*new_lines(planned.moves[-1], choice), *hold_lines(planned.moves[-1], before)]
     if not planned.moves:
         planned.lines.append("No move is unfinished" if cancels else "No data needs to move")
-    planned.lines += [f"WARNING: {warning}" for warning in warnings]
+    planned.lines += [warning(text) for text in warnings]
     if names := ", ".join(scope.left_out()):
         planned.reminders = [
-            f"WARNING: the interrupted run was also to move {names}. This run leaves that data where it is"
+            warning(f"the interrupted run was also to move {names}. This run leaves that data where it is")
         ]
-    planned.reminders += [f"WARNING: {warning}" for warning in scope.job_warnings()]
+    planned.reminders += [warning(text) for text in scope.job_warnings()]
     planned.lines += planned.reminders
     return planned
 

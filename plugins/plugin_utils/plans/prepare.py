@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import parse_copy_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import copies_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import names_directory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -99,7 +100,7 @@ def report(play: Play) -> Plan:
         elif not outcome.cause and not route.cause:
             where = f" (libraries in {result.environment})" if result.environment else ""
             decided.lines.append(f"{host}: all requirements are met{where}")
-        decided.lines += [f"{host}: WARNING: {limitation}" for limitation in result.limitations]
+        decided.lines += [prefixed(f"{host}: ", warning(limitation)) for limitation in result.limitations]
         if route.value:
             place = "the data repository" if route.value.exists else "the storage, which has no data repository yet"
             decided.lines.append(f"{host}: restic reaches {place}")
@@ -107,7 +108,7 @@ def report(play: Play) -> Plan:
             decided.failures.append(f"{host}: {_cause(outcome) or route.cause}.")
     for copy in copies_of(play.shared.swarm_data_copies):
         if isinstance(copy.parsed, SwarmError):  # no failure, because its password file may be installed later
-            decided.lines.append(f"WARNING: backup_data would fail. {copy.parsed}")
+            decided.lines.append(warning(f"backup_data would fail. {copy.parsed}"))
     ready = len(outcomes) - len(decided.failures)
     decided.verdict.append(f"{ready} of {len(outcomes)} hosts {'would be' if play.check else 'are'} ready")
     return decided

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.ov
     RepositoryOverview,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_points import RemovePointsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
@@ -47,7 +48,7 @@ def begin(play: Play) -> RemovalRequest:
 @PLANNER.phase(required=["__remove_points_preview", "__remove_points_listed"])
 def plan(play: Play) -> Plan:
     ids, preview, repository = begin(play).ids, play.required("preview", RemovedPoints), _repository(play)
-    warnings = [f"WARNING: {problem}" for problem in (*repository.problems, repository.damage) if problem]
+    warnings = [warning(problem) for problem in (*repository.problems, repository.damage) if problem]
     if not ids:
         lines = [*point_lines(repository.name, repository.points), *warnings]
         if preview.undo:
@@ -59,12 +60,12 @@ def plan(play: Play) -> Plan:
     lines = [f"Will remove recovery point {point} of swarm {point.cluster_id}" for point in doomed]
     lines += [f"Will remove the data of {each}, which has no manifest" for each in _without_manifest(preview)]
     undos = [each for each in preview.removed if each in preview.undo]
-    lines += [f"WARNING: will remove the data from before the restore in place {each}" for each in undos]
+    lines += [warning(f"will remove the data from before the restore in place {each}") for each in undos]
     lines += [*_absent(ids, preview), *warnings]
-    lines += [f"WARNING: {sentence}" for sentence in preview.last_copies]
+    lines += [warning(sentence) for sentence in preview.last_copies]
     restorable = {point.cluster_id for point in _remaining(repository, preview) if point.state == "complete"}
     for cluster_id in sorted({point.cluster_id for point in doomed if point.is_complete} - restorable):
-        lines.append(f"WARNING: swarm {cluster_id} will have no complete recovery point")
+        lines.append(warning(f"swarm {cluster_id} will have no complete recovery point"))
     if undos and not doomed:
         return Plan(
             lines=lines, intent=f"That data will be deleted from {repository.name}, so no undo can get it back."

@@ -59,6 +59,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.unfinis
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_data import RestoreDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
@@ -222,7 +223,7 @@ def plan(play: Play) -> RestoreDataPlan:
         *alone.lines,
     ]
     others = [each.name for each in stopped_services(swarm) if each.name not in stopped]
-    lines += [f"WARNING: service {name} stays stopped until its own restore is run again" for name in others]
+    lines += [warning(f"service {name} stays stopped until its own restore is run again") for name in others]
     images = [*_images_for(swarm, point, targets), *alone.images]
     environments = {name: service.facts.environment for name, service in swarm.services.items()}
     by_host = restoring.host_steps(play, point, targets, images, ATTEMPTED, environments)
@@ -368,8 +369,10 @@ def replaced(play: Play) -> Plan:
         return Plan(failures=[*failures, *([_FINISH_OR_UNDO, GIVE_UP] if planned.in_place else [_RUN_AGAIN])])
     return Plan(
         lines=[
-            f"WARNING: service {name} was deployed or scaled during the restore, and was stopped again. What its tasks "
-            "wrote meanwhile may not be in the restored data"
+            warning(
+                f"service {name} was deployed or scaled during the restore, and was stopped again. What its tasks "
+                "wrote meanwhile may not be in the restored data"
+            )
             for name in (stopped.value.services if stopped.value else ())
         ]
     )
@@ -403,7 +406,7 @@ def report(play: Play) -> Plan:
     for host, outcome in play.outcomes("downloaded", DataRestoreResult).items():
         if outcome.value:
             summary.lines += [f"{host}: loaded image {each}" for each in outcome.value.images]
-            summary.lines += [f"WARNING: {host}: {each}" for each in outcome.value.failed_images.values()]
+            summary.lines += [warning(f"{host}: {each}") for each in outcome.value.failed_images.values()]
     services = started.value.services if started.value else []
     if running := sorted(set(services).intersection(_working(play, planned))):
         summary.lines.append(f"Running again: {', '.join(running)}")
@@ -476,7 +479,7 @@ def cancel(play: Play) -> CancelPlan:
     else:
         planned.lines.append("No restore is unfinished")
     unseen = sorted(node.hostname for node in swarm.nodes.values() if node.id not in swarm.facts)
-    planned.lines += [f"WARNING: {name} was not searched for downloads" for name in unseen]
+    planned.lines += [warning(f"{name} was not searched for downloads") for name in unseen]
     return planned
 
 
@@ -512,7 +515,7 @@ def cancelled(play: Play) -> Plan:
     planned = play.required("plan", CancelPlan)
     summary = Plan(lines=list(planned.outcome), failures=_host_failures(play.outcomes("discarded", DataRestoreResult)))
     for host, outcome in play.outcomes("discarded", DataRestoreResult).items():
-        summary.lines += [f"{host}: {note}" for note in (outcome.value.notes if outcome.value else ())]
+        summary.lines += [prefixed(f"{host}: ", note) for note in (outcome.value.notes if outcome.value else ())]
     if running := _working(play, planned):
         summary.lines.append(f"Running again: {', '.join(running)}")
     if checked := play.outcome("applications", ApplicationsPlan).value:

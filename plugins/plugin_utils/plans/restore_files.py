@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_ch
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.extracting import ExtractStep, extract_step
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_files import RestoreFilesOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -115,11 +116,11 @@ def _described(point: Point, copy: Copy) -> str:
 
 def _caveats(point: Point, copy: Copy) -> t.Iterator[str]:
     if copy.method == "live":
-        yield "WARNING: it was copied while in use, and may be inconsistent"
+        yield warning("it was copied while in use, and may be inconsistent")
     if copy.excludes:
         yield f"Its backup excluded: {', '.join(copy.excludes)}"
     for inner in PathIndex((each.path, each) for each in point.copies if each.node_id == copy.node_id).below(copy.path):
-        yield f"WARNING: {inner.data} is inside it, and has a copy of its own. Take those files from that copy"
+        yield warning(f"{inner.data} is inside it, and has a copy of its own. Take those files from that copy")
 
 
 @PLANNER.phase(required=["__restore_files_point", "__restore_files_listed", "__restore_files_extracted"])
@@ -171,7 +172,7 @@ def _add_extracted(result: FilesReport, extracted: Extracted, step: ExtractStep,
         )
     if not extracted.has_owners:
         result.lines.append(
-            "WARNING: without root, the files do not get their former owners. To keep them, restore on a node"
+            warning("without root, the files do not get their former owners. To keep them, restore on a node")
         )
 
 

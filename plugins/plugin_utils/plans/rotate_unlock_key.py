@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import Rotation, rotations_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rotate_unlock_key import (
     RotateUnlockKeyOptions,
 )
@@ -187,10 +188,14 @@ def report(play: Play) -> RotationReport:
 
     def describe(stats: SwarmRotationStats) -> str:
         rotation = rotations[stats.cluster_id]
-        parts = [rotation.describe_change(check=play.check), rotation.describe_verification(check=play.check)]
+        line = prefixed(
+            f"{rotation.describe_change(check=play.check)}; ", rotation.describe_verification(check=play.check)
+        )
         if rotation.change_error:
-            parts.append(f"WARNING: the change took effect although its task failed: {rotation.change_error}")
-        return "; ".join(parts)
+            return prefixed(
+                f"{line}; ", warning(f"the change took effect although its task failed: {rotation.change_error}")
+            )
+        return line
 
     swarm_stats = [_stats_of(rotation) for rotation in rotations.values()]
     swarms = [dataclasses.replace(rotation.swarm, problem=rotation.problem) for rotation in rotations.values()]

@@ -13,6 +13,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.schedule import ScheduleOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
@@ -171,7 +172,7 @@ def plan(play: Play) -> SchedulePlan:
             step, lines = _installation(options, host)
             if play.outcome("tried", _Tried, host.name).read_as(_Tried).has_data_repository:
                 lines += _unused_repository(options, host)
-            result.lines += [f"{host.name}: {line}" for line in lines]
+            result.lines += [prefixed(f"{host.name}: ", line) for line in lines]
         if host.has_systemd and host.has_timer and step.units is None:
             step.removes.append("timer")
         if host.has_cron and step.job is None:
@@ -231,9 +232,11 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
     if any(name != options.name for name in _data_schedules(options, host)):  # one of the same name is replaced
         return []
     return [
-        f"WARNING: swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
-        "will store them for this inventory. To add one, repeat your arguments with: ansible-playbook quorate.swarm.schedule "
-        f"-e schedule_playbook={_BACKUP_DATA} -e schedule_name={options.name}-data"
+        warning(
+            f"swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
+            "will store them for this inventory. To add one, repeat your arguments with: ansible-playbook quorate.swarm.schedule "
+            f"-e schedule_playbook={_BACKUP_DATA} -e schedule_name={options.name}-data"
+        )
     ]
 
 

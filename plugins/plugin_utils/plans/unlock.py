@@ -24,6 +24,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
     HostInfos,
     describe_state,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    Severity,
+    failed,
+    prefixed,
+    severity_of,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.unlock import UnlockOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -196,21 +202,27 @@ def report(play: Play) -> Plan:
     """Report on each swarm and host. A locked manager, or a swarm without a quorum, is a failure."""
     statuses = _host_statuses(play)
     swarms = _swarm_statuses(play, statuses)
-    lines = [f"swarm {swarm.cluster_id}: {_describe_swarm(swarm, check=play.check)}" for swarm in swarms]
+    lines = [prefixed(f"swarm {swarm.cluster_id}: ", _describe_swarm(swarm, check=play.check)) for swarm in swarms]
     with_leader = {host for swarm in swarms if swarm.has_leader for host in swarm.managers}
     for host, status in sorted(statuses.items()):
-        lines.append(f"host {host}: {_describe_host(play, host, status, swarm_has_leader=host in with_leader)}")
-    lines += [f"host {host}: {note}" for host in sorted(play.infos) for note in _describe_completion(play, host)]
+        lines.append(
+            prefixed(f"host {host}: ", _describe_host(play, host, status, swarm_has_leader=host in with_leader))
+        )
+    lines += [
+        prefixed(f"host {host}: ", note) for host in sorted(play.infos) for note in _describe_completion(play, host)
+    ]
     for swarm in swarms:
         lines += _key_advice(swarm)
     holds = hold_report(play)
-    lines += [*holds.lines, *(f"FAILED: {failure}" for failure in holds.failures)]
+    lines += [*holds.lines, *(failed(failure) for failure in holds.failures)]
     if not swarms:
-        lines.append("FAILED: no swarm was found: no host of this play is a manager")
-    if not any("FAILED: " in line for line in lines):
+        lines.append(failed("no swarm was found: no host of this play is a manager"))
+    if not any(severity_of(line) is Severity.ERROR for line in lines):
         return Plan(lines=lines)
     # A skipped host may be the cause of the failure.
-    return Plan(lines=lines, failures=[line for line in lines if "FAILED: " in line or ": skipped, " in line])
+    return Plan(
+        lines=lines, failures=[line for line in lines if severity_of(line) is Severity.ERROR or ": skipped, " in line]
+    )
 
 
 def expected_applications(play: Play) -> Expected:
@@ -285,13 +297,15 @@ def _describe_swarm(swarm: SwarmStatus, *, check: bool) -> str:
         unknown = f"its quorum is unknown, because this run leaves out {', '.join(swarm.left_out)}"
         if check or not swarm.unlocked:
             return unknown
-        return f"FAILED: no leader was found, and {unknown}. Run again without --limit"
+        return failed(f"no leader was found, and {unknown}. Run again without --limit")
     if check and swarm.can_have_quorum:
         return f"{unlocked} would be unlocked"
-    failure = f"FAILED: no quorum: {unlocked} known to be unlocked, {quorum.majority or 'a majority'} needed"
+    failure = f"no quorum: {unlocked} known to be unlocked, {quorum.majority or 'a majority'} needed"
     if swarm.can_have_quorum:
-        return f"{failure}. They have elected no leader yet: run again, and then quorate.swarm.health to find the cause"
-    return failure
+        return failed(
+            f"{failure}. They have elected no leader yet: run again, and then quorate.swarm.health to find the cause"
+        )
+    return failed(failure)
 
 
 def _key_advice(swarm: SwarmStatus) -> list[str]:
@@ -306,8 +320,10 @@ def _key_advice(swarm: SwarmStatus) -> list[str]:
     else:
         return []
     return [
-        f"FAILED: no key for {', '.join(locked)}. {where}, save the key, and run again with it in swarm_unlock_keys. "
-        "Do not restart another manager before the key is saved: without a quorum, it cannot be read"
+        failed(
+            f"no key for {', '.join(locked)}. {where}, save the key, and run again with it in swarm_unlock_keys. "
+            "Do not restart another manager before the key is saved: without a quorum, it cannot be read"
+        )
     ]
 
 
@@ -317,11 +333,11 @@ def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leade
     if status.state in ("inactive", "worker"):
         return f"nothing to unlock, {status.description}"
     if status.error:
-        return f"FAILED: {status.error}"
+        return failed(status.error)
     if status.state in LEADERLESS and swarm_has_leader:
-        return "FAILED: it is unlocked, but has not found the leader of its swarm; see the journal of its engine"
+        return failed("it is unlocked, but has not found the leader of its swarm; see the journal of its engine")
     if not status.is_unlocked:
-        return f"FAILED: {status.description}"
+        return failed(status.description)
     outcome = play.outcome("tried", UnlockResult, host)
     attempt = if_returned(outcome, UnlockFacts)
     text = "was not locked"
@@ -350,7 +366,7 @@ def _describe_completion(play: Play, host: str) -> list[str]:
         notes.append(f"the swarm listed it as down, so its engine {verb} restarted and unlocked again")
     notes += [f"container {name} {verb} started again" for name in _started(result)]
     if outcome.failed:
-        notes.append(f"FAILED: {outcome.cause}")
+        notes.append(failed(outcome.cause))
     return notes
 
 

@@ -36,8 +36,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
     verification_metrics,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    Severity,
     detail,
     with_brief,
+    with_severity,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
@@ -230,7 +232,7 @@ def _add_part(summary: Plan, outcome: Outcome[ReadPart], *, check: bool) -> None
     else:
         summary.lines.append(f"{subject}: {'would be read' if check else 'read, and intact'}")
     if read.warning:
-        summary.lines.append(f"Warning: {read.warning}")
+        summary.lines.append(_caveat(read.warning))
 
 
 def _with_data(
@@ -242,7 +244,7 @@ def _with_data(
 ) -> VerifyReport:
     verdicts = points.verdicts()
     failures = [*summary.failures, *points.problems, *(str(each) for each in verdicts if each.problem)]
-    caveats = [f"Warning: {caveat}" for caveat in points.caveats]
+    caveats = [_caveat(caveat) for caveat in points.caveats]
     return dataclasses.replace(
         summary,
         lines=[
@@ -303,11 +305,15 @@ def _describe_drill(drill: DrillResult) -> str:
     )
 
 
+def _caveat(text: str) -> str:
+    return with_severity(f"Warning: {text}", Severity.WARNING)
+
+
 def _notes(result: Verification) -> list[str]:
     if result.info is None:
         return []
     point = result.info.point.summary if result.info.point else []
-    return [*point, *(f"Warning: {warning}" for warning in result.info.warnings or ())]
+    return [*point, *(_caveat(text) for text in result.info.warnings or ())]
 
 
 def _metrics(results: t.Sequence[Verification], level: str, now: float) -> list[MetricsFile]:

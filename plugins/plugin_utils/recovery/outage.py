@@ -11,6 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_locat
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import Hold
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 
@@ -31,7 +32,7 @@ def hold_report(play: Play) -> Plan:
         if outcome.value.services:
             verb = "would be" if play.check else "were"
             report.lines.append(f"Tasks {verb} kept with their data, and released: {', '.join(outcome.value.services)}")
-        report.lines += [f"WARNING: {line}" for line in outcome.value.waiting]
+        report.lines += [warning(line) for line in outcome.value.waiting]
     return report
 
 

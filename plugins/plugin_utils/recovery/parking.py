@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import GATE
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import overrides_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 
@@ -66,7 +67,7 @@ def report_lines(play: Play) -> list[str]:
     lines = []
     if result.released:
         lines.append(f"{'Will release' if play.check else 'Released'} parked services: {', '.join(result.released)}")
-    lines += [f"WARNING: {replica.message}" for replica in (*result.started_empty, *result.waiting)]
+    lines += [warning(replica.message) for replica in (*result.started_empty, *result.waiting)]
     if still_parked(play):
         lines.append(
             f"Still parked: {', '.join(still_parked(play))}. Swarm starts no new task of a parked service with local data. "

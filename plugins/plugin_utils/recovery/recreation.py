@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import FINISH_RESTORE, Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, quorate_swarms
@@ -128,7 +129,7 @@ def planned_details(entry: ObjectOutcome) -> list[str]:
         details.append(f"CANNOT RUN: {entry.cannot_run}")
     lines = [f"{name_of(entry)} {text}" for text in details]
     if entry.runs_early and not entry.held:
-        lines.append(f"WARNING: the periodic job {entry.name} will run again at once, outside its schedule")
+        lines.append(warning(f"the periodic job {entry.name} will run again at once, outside its schedule"))
     return lines
 
 

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
@@ -87,8 +88,10 @@ def _stopped_lines(play: Play) -> list[str]:
         service["ID"] for service in (workloads.services if workloads else ()) if restored_point(service["Spec"])
     }
     return [
-        f"WARNING: service {service.name} stays stopped by an unfinished restore or move of data. "
-        "To get the command that finishes it, run: ansible-playbook quorate.swarm.health"
+        warning(
+            f"service {service.name} stays stopped by an unfinished restore or move of data. "
+            "To get the command that finishes it, run: ansible-playbook quorate.swarm.health"
+        )
         for service in final_view(play).facts.services or ()
         if service.id in stopped and not service.desired
     ]

@@ -9,6 +9,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import kind_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import (
     Archive,
@@ -45,7 +46,7 @@ def damage_lines(diagnoses: Diagnoses) -> t.Iterator[str]:
     for host, found in diagnoses.items():
         yield from (f"{host}: {damage.message}" for damage in found.damage)
         if found.start_hazard:
-            yield f"WARNING: do not start or restart Docker on {host}: {found.start_hazard}"
+            yield warning(f"do not start or restart Docker on {host}: {found.start_hazard}")
 
 
 def action_lines(choice: RepairChoice, diagnoses: Diagnoses) -> t.Iterator[str]:
@@ -64,8 +65,10 @@ def action_lines(choice: RepairChoice, diagnoses: Diagnoses) -> t.Iterator[str]:
         yield "No raft log will be edited"
     if not choice.alone and not choice.through:
         yield (
-            "WARNING: when the quorum returns, Swarm may start an unpinned service on another node, with an empty volume. "
-            "The run will hold such tasks on their nodes where it can, and name those that have moved"
+            warning(
+                "when the quorum returns, Swarm may start an unpinned service on another node, with an empty volume. "
+                "The run will hold such tasks on their nodes where it can, and name those that have moved"
+            )
         )
 
 
@@ -80,8 +83,10 @@ def address_warnings(play: Play, choice: RepairChoice, diagnoses: Diagnoses) -> 
         address = next((manager.address for manager in found.managers if manager.id == found.node_id), "")
         if info.facts.addresses is not None and kind_of(info, address, play.address_of(host)) == "none":
             warnings.append(
-                f"WARNING: {host} keeps the raft address {address}, which the host does not have, so other nodes cannot "
-                f"reach it there. After the repair, run: {move_command(host)}"
+                warning(
+                    f"{host} keeps the raft address {address}, which the host does not have, so other nodes cannot "
+                    f"reach it there. After the repair, run: {move_command(host)}"
+                )
             )
     return warnings
 
@@ -98,6 +103,8 @@ def loss_lines(choice: RepairChoice, diagnoses: Diagnoses, archive: Archive | No
     yield from found.loss.summary if found.loss else [] if choice.force else ["No change is lost"]
     if archive and found.log_end and archive.manifest.raft.commit_index > found.log_end.index:
         yield (
-            f"WARNING: the backup of {archive.manifest.created} has more: it reaches entry "
-            f"{archive.manifest.raft.commit_index}. To use it instead, run: {archive.command(choice.alone)}"
+            warning(
+                f"the backup of {archive.manifest.created} has more: it reaches entry "
+                f"{archive.manifest.raft.commit_index}. To use it instead, run: {archive.command(choice.alone)}"
+            )
         )

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.excerpt import excerpt
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import PreflightFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
 
@@ -102,7 +103,7 @@ class ScheduleTrial:
         reached = abridged([each.host for each in hosts if not each.login_error])
         return [
             f"{self.user} can load {self.playbook} and its settings, and log in to {reached}",
-            *(f"WARNING: {self.user} {line}" for line in lost),
+            *(warning(f"{self.user} {line}") for line in lost),
             *sorted({f"for {self.user}, {note}" for each in hosts for note in each.notes}),
             *self._other_home(hosts, caller),
         ]
@@ -111,8 +112,10 @@ class ScheduleTrial:
         names = sorted({name for each in hosts for name in each.in_home})
         if names and caller not in ("", self.user):
             yield (
-                f"WARNING: the ~ in {' and '.join(names)} is another directory for {self.user} than for you, so your own "
-                f"runs and restores will not see the schedule's recovery points. Use an absolute path, or set schedule_user to {caller}"
+                warning(
+                    f"the ~ in {' and '.join(names)} is another directory for {self.user} than for you, so your own "
+                    f"runs and restores will not see the schedule's recovery points. Use an absolute path, or set schedule_user to {caller}"
+                )
             )
 
     def _require_settings(self, hosts: list[PreflightFindings], given: t.Mapping[str, str]) -> None:

@@ -26,6 +26,7 @@ from ...host.critical import ended_with_controller, uninterrupted
 from ...module import Host
 from ...results.data_restore import DataRestoreResult, RestoredData
 from ...results.steps import steps_taken
+from ...severity import warning
 from ..recovery.obstacles import Obstacles
 from .cancel import CANCEL_STEPS
 from .download import Downloader, image_name, require_same_ids
@@ -398,8 +399,10 @@ class _DataRestore:
                 data = destination.location.data
                 name = shlex.quote(data.selector)
                 yield (
-                    f"WARNING: {data} was written after its restore had failed, so its copy is NOT restored. To replace the "
-                    f"new content, run: ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
+                    warning(
+                        f"{data} was written after its restore had failed, so its copy is NOT restored. To replace the "
+                        f"new content, run: ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
+                    )
                 )
 
     def _guard_notes(self) -> t.Iterator[str]:

@@ -39,6 +39,7 @@ from ...raft.workloads import (
     has_other_spec,
     is_plugin,
 )
+from ...severity import warning
 from ...workloads.archived_servers import clean_exits
 from ...workloads.current_copy import TaskRun
 from ...workloads.data_location import DataLocator
@@ -300,9 +301,11 @@ class ParkingPlan:
                 last = self._slot(service, slot.number)
                 if last.node != slot.node:
                     lines.append(
-                        f"WARNING: {service['Spec']['Name']}.{slot.number} last ran on {last.hostname}. Its newer writes "
-                        f"stay there ({self._data(service, last)}), and are not in its data on {slot.hostname} "
-                        f"({self._data(service, slot)})"
+                        warning(
+                            f"{service['Spec']['Name']}.{slot.number} last ran on {last.hostname}. Its newer writes "
+                            f"stay there ({self._data(service, last)}), and are not in its data on {slot.hostname} "
+                            f"({self._data(service, slot)})"
+                        )
                     )
         return lines
 

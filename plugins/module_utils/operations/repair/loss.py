@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...results.repair import Loss, LostChange
+from ...severity import warning
 from ...state import certificates, node_keys
 from .stored import StoredState
 
@@ -60,9 +61,9 @@ def _credential_lines(stored: StoredState) -> t.Iterator[str]:
     cluster, key = stored.cluster, stored.unlock_key
     if cluster.autolock and not (key and cluster.is_unlocked_by(key)):
         earlier = node_keys.fingerprint(cluster.unlock_keys[0])
-        yield f"WARNING: the earlier unlock key {earlier} will be valid again. Read it with: docker swarm unlock-key"
+        yield warning(f"the earlier unlock key {earlier} will be valid again. Read it with: docker swarm unlock-key")
     elif key and not cluster.autolock:
-        yield "WARNING: autolock will be off again"
+        yield warning("autolock will be off again")
     certificate = stored.certificate
     if certificate.value and not certificates.is_issued_by(certificate.content, cluster.root_ca_certificate):
-        yield "WARNING: an earlier root CA and its join tokens will be valid again. Run quorate.swarm.renew_trust"
+        yield warning("an earlier root CA and its join tokens will be valid again. Run quorate.swarm.renew_trust")

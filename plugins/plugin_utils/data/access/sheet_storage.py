@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import public_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import rclone_remote
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 
 def place_sheet(repository: Repository, cluster_id: str, sheet: str) -> str:
@@ -37,7 +38,7 @@ def place_sheet(repository: Repository, cluster_id: str, sheet: str) -> str:
         else:
             return f"Recovery sheet: {inside}"
     except (OSError, SwarmError) as error:
-        return f"WARNING: {name} could not be written ({error}). The current recovery sheet is {inside}"
+        return warning(f"{name} could not be written ({error}). The current recovery sheet is {inside}")
     return f"Recovery sheet: {public_address(repository.address(name))}"
 
 

@@ -59,6 +59,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import SEE_REPORT, RepositoryDamage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement, read_review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
@@ -127,10 +128,10 @@ def update_copies(
 
 def _risks(main: Repository, copy: Repository) -> t.Iterator[str]:
     if not copy.nodes and not can_relay(copy):
-        yield f"WARNING: a restore from it would be refused. {relay_refusal(copy)}"
+        yield warning(f"a restore from it would be refused. {relay_refusal(copy)}")
     own = secrets_in(copy.location, copy.environment)
     if any(own & secrets_in(nodes.location, nodes.environment) for nodes in (main.nodes, copy.nodes) if nodes):
-        yield "WARNING: the nodes are given the same credentials, so they may be able to delete it. Give it its own"
+        yield warning("the nodes are given the same credentials, so they may be able to delete it. Give it its own")
 
 
 @contextlib.contextmanager
@@ -160,7 +161,7 @@ class _Update:
         self._note_gaps()
         self._check_route()
         if self._damage:
-            self._outcome.lines.append(f"WARNING: {self._damage.describe(self._target.repository)}")
+            self._outcome.lines.append(warning(self._damage.describe(self._target.repository)))
             self._outcome.problems.append(SEE_REPORT)
         if self._source.sheet:
             line = place_sheet(self._target.repository, self._source.cluster_id, self._source.sheet)
@@ -300,7 +301,7 @@ class _Update:
         if self._listing.unreadable:
             skipped = ", ".join(self._listing.unreadable)
             self._outcome.lines.append(
-                f"WARNING: restic cannot read {skipped}, so it may lack older points or their data"
+                warning(f"restic cannot read {skipped}, so it may lack older points or their data")
             )
         for listed in () if self._listing.unreadable_data else self._listing.points:
             if len(self._listing.snapshots.data.get(listed.id, ())) < listed.data_snapshots:
@@ -316,7 +317,7 @@ class _Update:
                 self._target, self._listing, self._target.read(newest), newest, judgement, takes_all=self._takes_all
             )
         except RepositoryInUse as error:
-            self._outcome.lines.append(f"WARNING: retention is left to the next backup. {error}")
+            self._outcome.lines.append(warning(f"retention is left to the next backup. {error}"))
             return
         self._outcome.removed = pruned.removed
         self._outcome.lines += pruned.lines

@@ -33,6 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import RepositoryDamage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 
 def open_repository(
@@ -121,9 +122,11 @@ def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str
     """
     if ahead := [each for each in listing.points if each.id > point.id and not is_past(each.created)]:
         yield (
-            f"WARNING: these recovery points are dated in the future: {format_points(ahead)}. Retention ignores them, and once "
-            "their time has come they count as the newest. Correct the clock of this controller, or remove them with "
-            f"ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(each.id for each in ahead)}"
+            warning(
+                f"these recovery points are dated in the future: {format_points(ahead)}. Retention ignores them, and once "
+                "their time has come they count as the newest. Correct the clock of this controller, or remove them with "
+                f"ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(each.id for each in ahead)}"
+            )
         )
 
 

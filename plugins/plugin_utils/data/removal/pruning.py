@@ -29,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, RepositoryListing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 _KEPT = {
     KeepReason.LAST: "Kept {points} for the last copy of {data}. quorate.swarm.remove_points removes it",
@@ -105,7 +106,7 @@ def apply_retention(
         return pruned
     listing.require_whole()
     if judgement.review.unread:
-        pruned.lines.append(f"WARNING: retention is left to the next backup. {' '.join(judgement.review.unread)}")
+        pruned.lines.append(warning(f"retention is left to the next backup. {' '.join(judgement.review.unread)}"))
         return pruned
     series = Series.of(listing.points, new, rules, takes_all=takes_all)
     sound = SoundPoints(catalog, listing, series.own, judgement, {new: contents_of(point, judgement)})
@@ -123,11 +124,13 @@ def apply_retention(
     if abandoned:
         pruned.lines.append(f"Removed the data of unfinished backups: {', '.join(abandoned)}")
     pruned.lines += _kept_lines(point, verdict, series)
-    pruned.lines += [f"WARNING: {problem} That point is neither counted nor removed" for problem in sound.problems]
+    pruned.lines += [warning(f"{problem} That point is neither counted nor removed") for problem in sound.problems]
     if strays := [each for each in orphans if each not in abandoned]:
         pruned.lines.append(
-            f"WARNING: the repository has the data of {', '.join(strays)}, but no such recovery point. Copy the missing files of "
-            "points back, or remove that data with quorate.swarm.remove_points"
+            warning(
+                f"the repository has the data of {', '.join(strays)}, but no such recovery point. Copy the missing files of "
+                "points back, or remove that data with quorate.swarm.remove_points"
+            )
         )
     return pruned
 

@@ -10,6 +10,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.notes import Note, Notes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 #: Days for which unused data may wait for a prune, and an unfinished upload for its next attempt.
 WAITING_DAYS = 7
@@ -49,7 +50,7 @@ def reclaim_now(catalog: Catalog, notes: Notes, ids: t.Container[str], now: str)
     uploads = [each for each in waiting_uploads(notes, now) if each.run not in ids]
     if _must_wait(catalog, uploads):
         catalog.note_unpruned(now)
-        return [f"WARNING: {_postponed(uploads)}"]
+        return [warning(_postponed(uploads))]
     catalog.prune(wait=True)
     catalog.forget_notes([*notes.unpruned, *notes.finished], wait=True)
     return []

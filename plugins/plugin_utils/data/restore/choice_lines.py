@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, Review, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import format_points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import with_brief
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
@@ -26,12 +26,12 @@ def point_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> li
     point, others = chosen.point, [each for each in chosen.points if each.id != chosen.point.id]
     title = f"Recovery point {point.id} of swarm {point.cluster_id}"
     lines = [with_brief(title, title, node_names=[(node.hostname, node.host) for node in point.nodes])]
-    lines += [f"WARNING: it is INCOMPLETE. {failure}" for failure in point.failures]
-    lines += [f"WARNING: {each}" for each in chosen.problems]
+    lines += [warning(f"it is INCOMPLETE. {failure}") for failure in point.failures]
+    lines += [warning(text) for text in chosen.problems]
     lines += choice_lines(play, chosen, copies)
-    lines += dict.fromkeys(f"WARNING: {text}" for copy in copies for text in older_data(point, copy).values())
+    lines += dict.fromkeys(warning(text) for copy in copies for text in older_data(point, copy).values())
     lines += [] if chosen.is_exact or play.shared.swarm_data_points else _kept_lines(play, chosen, copies)
-    lines += [f"WARNING: {each}" for each in dataclasses.replace(point, copies=list(copies)).caveats]
+    lines += [warning(text) for text in dataclasses.replace(point, copies=list(copies)).caveats]
     return lines + ([f"Other recovery points: {format_points(others)}"] if others else [])
 
 
@@ -40,8 +40,10 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
     point, by_lineage, lines = chosen.point, {copy.lineage: copy for copy in copies}, []
     if chosen.archive_point:
         lines.append(
-            f"WARNING: the newest good archive is that of the older recovery point {chosen.archive_point} "
-            f"({_age(play, chosen.archive_point)}). It lacks later changes to services, secrets and configs"
+            warning(
+                f"the newest good archive is that of the older recovery point {chosen.archive_point} "
+                f"({_age(play, chosen.archive_point)}). It lacks later changes to services, secrets and configs"
+            )
         )
     origins = collections.defaultdict(list)
     for copy in (each for each in copies if each.point):
@@ -53,8 +55,10 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
     for newer in passed_over:
         taken = by_lineage[newer.instead]
         lines.append(
-            f"WARNING: {point.describe(taken)} comes from {_version(play, taken, taken.point)}. Its newer copy in "
-            f"{_version(play, newer.copy, newer.point)} is passed over: {newer.reason}"
+            warning(
+                f"{point.describe(taken)} comes from {_version(play, taken, taken.point)}. Its newer copy in "
+                f"{_version(play, newer.copy, newer.point)} is passed over: {newer.reason}"
+            )
         )
     if passed_over:
         named = {newer.copy.selector: newer.point for newer in passed_over}
@@ -62,13 +66,15 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
     other = ", or take the newest usable copy with -e swarm_recovery_point=latest" if chosen.is_exact else ""
     for copy in (each for each in copies if each.suspect):
         lines.append(
-            f"WARNING: the copy of {point.describe(copy)} in {_version(play, copy, copy.point or point.id)} is SUSPECT: "
-            f"{copy.suspect}. Check the restored data{other}"
+            warning(
+                f"the copy of {point.describe(copy)} in {_version(play, copy, copy.point or point.id)} is SUSPECT: "
+                f"{copy.suspect}. Check the restored data{other}"
+            )
         )
     for group in copied_together(dataclasses.replace(point, copies=list(copies))):
         if len({copy.point for copy in group}) > 1:
             names = " and ".join(map(point.describe, group))
-            lines.append(f"WARNING: {names} are used together, but their copies are of different times")
+            lines.append(warning(f"{names} are used together, but their copies are of different times"))
     return lines
 
 

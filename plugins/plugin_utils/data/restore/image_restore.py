@@ -31,6 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.success
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 _IMAGE = re.compile(r"images?/", re.IGNORECASE)
 
@@ -82,7 +83,7 @@ class ImageRestore:
             for host in dict.fromkeys(self._swarm.hosts[key] for key in nodes):
                 image = t.cast(SavedImage, current_image(self._point, service, self._former_ids.get(host, ())))
                 self.images.append((host, image))
-            self.lines += [f"WARNING: {image.limitation}"] if image.limitation else []
+            self.lines += [warning(image.limitation)] if image.limitation else []
             self._add_start(service, nodes)
 
     def _selected(self, selector: Selector) -> list[Service]:

@@ -33,6 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restori
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import CANCEL
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 
@@ -155,7 +156,9 @@ class _Deployments:
             if placed.is_in_use and placed.step not in planned.steps.setdefault(placed.host, []):
                 planned.steps[placed.host].append(placed.step)
             planned.strays += [
-                f"WARNING: {task} ran on {node} without its data. What it wrote stays in {placed.copy.data} on that node"
+                warning(
+                    f"{task} ran on {node} without its data. What it wrote stays in {placed.copy.data} on that node"
+                )
                 for task, node in self._strayed_tasks(placed)
             ]
         return planned

@@ -45,6 +45,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.success
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 ATTEMPTED = "restore data"
 _MAP = "restore_data_nodes"
@@ -372,7 +373,7 @@ class LiveRestore:
             if not policy.allow_empty or not eligible:
                 cause = f"task {task} would have to start too, but neither has a ready node nor gets restored data"
                 raise Refused(ATTEMPTED, cause, f"Restore service/{service.name} as a whole, {allow}")
-            self.lines.append(f"WARNING: {task} will start WITHOUT its data")
+            self.lines.append(warning(f"{task} will start WITHOUT its data"))
             return eligible[0]
         if node.id not in eligible:
             rules = ", ".join(constraints_of(spec)) or "none"
@@ -386,7 +387,7 @@ class LiveRestore:
         if left and not policy.allow_empty:
             cause = f"task {task} would move to {node.hostname} without {', '.join(left)}"
             raise Refused(ATTEMPTED, cause, f"Restore that data too, list it in swarm_disposable_volumes, {allow}")
-        self.lines += [f"WARNING: {task} will start WITHOUT {data}" for data in left]
+        self.lines += [warning(f"{task} will start WITHOUT {data}") for data in left]
         return node.id
 
     def _local_data(self, service: Service, spec: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:

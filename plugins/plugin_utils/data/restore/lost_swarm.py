@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restori
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 _ATTEMPTED = "restore the data"
@@ -84,7 +85,7 @@ class DataPlan:
             *choice.lines,
             *moved.lines,
             *restoring.network_lines(point, wanted),
-            *(f"WARNING: {image.limitation}" for image in images if image.limitation),
+            *(warning(image.limitation) for image in images if image.limitation),
         ]
         return plan
 
@@ -134,9 +135,9 @@ class DataPlan:
     def checked(self, play: Play) -> Plan:
         """The plan's lines and obstacles, from the dry run of roles/swarm/tasks/data/check.yml."""
         found = restoring.describe(play, "data_checked", self.hosts, is_done=False)
-        lines = [*self.lines, *found.lines, *(f"WARNING: {each}" for each in (*self.refusals, *found.problems))]
+        lines = [*self.lines, *found.lines, *(warning(text) for text in (*self.refusals, *found.problems))]
         if self.refusals or found.problems:
-            lines.append("WARNING: everything else will be restored, and the run will then fail")
+            lines.append(warning("everything else will be restored, and the run will then fail"))
         return Plan(lines=lines, failures=found.failures)
 
     def has_work(self, play: Play) -> bool:
@@ -149,7 +150,7 @@ class DataPlan:
         if found.failures:
             found.failures.append("No task was started. Run the same command again: what was restored stays.")
         problems, names = [*self.refusals, *found.problems], sorted({*self.refused_services, *found.without_data})
-        lines = [*found.lines, *(f"WARNING: {each}" for each in problems)]
+        lines = [*found.lines, *(warning(text) for text in problems)]
         if names:
             problems.append(
                 f"{', '.join(names)} will not start on empty data, unless it is a global service that the swarm already "

@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network
     network_lineage,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 _EXTRACT = "extract the files with quorate.swarm.restore_files"
 
@@ -44,8 +45,10 @@ class NetworkRestore:
     @property
     def lines(self) -> list[str]:
         return [
-            f"WARNING: {each.data} is network storage, which {each.host} will replace for ALL its clients. "
-            "Stop those outside this swarm yourself"
+            warning(
+                f"{each.data} is network storage, which {each.host} will replace for ALL its clients. "
+                "Stop those outside this swarm yourself"
+            )
             for each in self._targets
         ]
 

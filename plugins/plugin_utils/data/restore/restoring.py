@@ -34,7 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.command
     restore_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.images import tags_of_image
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, with_brief
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, prefixed, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 _ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
@@ -262,9 +262,11 @@ def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
     for copy in (each for each in copies if each.is_network):
         name = shlex.quote(copy.selector)
         lines.append(
-            f"WARNING: {copy.data} is network storage, and is NOT restored. To replace its content, run "
-            f"ansible-playbook quorate.swarm.restore_data -e restore_data={name} -e restore_data_network=true "
-            f"-e swarm_recovery_point={copy.point or point.id}"
+            warning(
+                f"{copy.data} is network storage, and is NOT restored. To replace its content, run "
+                f"ansible-playbook quorate.swarm.restore_data -e restore_data={name} -e restore_data_network=true "
+                f"-e swarm_recovery_point={copy.point or point.id}"
+            )
         )
     return lines
 
@@ -286,7 +288,7 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
         if outcome.value:
             add_result(described, host, own, outcome.value, is_done=is_done)
         elif own.required_paths and not (own.snapshots or own.images):
-            described.lines.append(f"WARNING: {host}: the sources of its bind mounts were not checked: {outcome.cause}")
+            described.lines.append(warning(f"{host}: the sources of its bind mounts were not checked: {outcome.cause}"))
         else:
             described.failures.append(f"{host}: {outcome.cause or 'the host did not answer'}.")
     return described
@@ -314,22 +316,24 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
         subject = f"{name} of {', '.join(users)}" if users else name
         reports.problems.append(f"{host}: {subject} {'was not' if is_done else 'cannot be'} restored. {data.problem}")
         reports.without_data += users
-    reports.lines += [f"{host}: {note}" for note in result.notes]
+    reports.lines += [prefixed(f"{host}: ", note) for note in result.notes]
     failed = [each.source for each in result.data if each.action == "failed"]
     for path in (each for each in result.missing_paths if not is_named(each, failed)):
         users = steps.required_paths.get(path, [])
         reports.lines.append(
-            f"WARNING: {host} lacks {path}, which the recovery point does not have. "
-            f"{', '.join(users)} cannot start there until you put its content there. If it may be empty, create it and "
-            "list it in swarm_disposable_volumes"
+            warning(
+                f"{host} lacks {path}, which the recovery point does not have. "
+                f"{', '.join(users)} cannot start there until you put its content there. If it may be empty, create it and "
+                "list it in swarm_disposable_volumes"
+            )
         )
 
 
 def report_older_data(report: Plan, older: t.Mapping[str, str]) -> None:
     """Name the services that got older data in a final report, and in its verdict if it has one."""
     for name in sorted(older):
-        warning = f"WARNING: {older[name]}"
-        report.lines.append(detail(warning) if report.verdict else warning)
+        line = warning(older[name])
+        report.lines.append(detail(line) if report.verdict else line)
         report.verdict += [f"  {older[name]}"] if report.verdict else []
 
 

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import RestoredData, StagedData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import recorded_choice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 CANCEL = "ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
 GIVE_UP = (
@@ -66,7 +67,9 @@ def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
     """Warnings for a run that takes over these services from another undo."""
     others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
     return [
-        f"WARNING: this run gives up an unfinished undo. For the data of that undo, run ansible-playbook quorate.swarm.restore_data {options}"
+        warning(
+            f"this run gives up an unfinished undo. For the data of that undo, run ansible-playbook quorate.swarm.restore_data {options}"
+        )
         for options in sorted(others)
     ]
 

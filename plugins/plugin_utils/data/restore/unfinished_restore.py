@@ -28,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
 
 ATTEMPTED = "cancel the restore"
@@ -200,9 +201,9 @@ class UnfinishedRestores:
         data = "the restored data, which is all in place" if restore.is_in_place else "the data from before the restore"
         line = f"service {service.name} will start on {where} with {data}"
         if restore.is_mixed and restore.has_overwritten:
-            line = f"WARNING: service {service.name} will start on {where} with partly overwritten data"
+            line = warning(f"service {service.name} will start on {where} with partly overwritten data")
         if lacking:
-            line = f"WARNING: service {service.name} will start on {where} WITHOUT {', '.join(lacking)}"
+            line = warning(f"service {service.name} will start on {where} WITHOUT {', '.join(lacking)}")
         step = ServiceStep(
             service.facts.id,
             nodes,

@@ -28,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.tr
     selects,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    warning,
     with_brief,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
@@ -119,7 +120,7 @@ class PointVerification:
     @property
     def choices(self) -> list[str]:
         """What the plan of a restore would say of the copies that are tried."""
-        lines = [f"WARNING: {each}" for each in self._gaps(is_exact=False)]
+        lines = [warning(text) for text in self._gaps(is_exact=False)]
         for chosen in self._chosen.chosen:
             lines += choice_lines(self._play, chosen, self._tried(chosen.point.cluster_id))
         return lines

@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
     RestoreResult,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import MAY_RESTART
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
     Restoration,
@@ -75,7 +76,9 @@ def trust_warnings(manifest: Manifest | None, restored: RestoreResult, infos: Ho
     else:
         return []
     return [
-        f"WARNING: the archive brings back {revoked}. Whoever has such a token can join. Run after the restore: {_RENEW}"
+        warning(
+            f"the archive brings back {revoked}. Whoever has such a token can join. Run after the restore: {_RENEW}"
+        )
     ]
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, digest_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 
 STAYS = [f"w1: app.{slot} will stay with its data (volume data-{slot})" for slot in (1, 2)]
@@ -14,7 +15,7 @@ LOSES = "w2: db.1 will start WITHOUT its data (volume db) unless that node retur
 
 def printed(plan, is_verbose=False):
     digest = digest_of(plan, Digest(), "", str, is_verbose=is_verbose)
-    return [part.text.strip() for part in digest.parts], digest.problems
+    return [part.text.strip() for part in digest.parts], [problem.text for problem in digest.problems]
 
 
 def test_tasks_that_keep_their_data_do_not_bury_one_that_loses_it():
@@ -24,6 +25,6 @@ def test_tasks_that_keep_their_data_do_not_bury_one_that_loses_it():
 
 
 def test_a_warning_stays_in_a_plan_and_ends_a_report():
-    lines = ["WARNING: old", "done"]
+    lines = [warning("old"), "done"]
     assert printed(Plan(lines=lines, intent="Will restore.")) == (lines, [])
     assert printed(Plan(lines=lines, stats={})) == (["done"], ["WARNING: old"])

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, Part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.summary import Progress, RunningTask
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NextStep
 
 
@@ -80,8 +81,14 @@ def test_an_error_outweighs_a_missing_confirmation():
 
 def test_a_run_ends_with_its_verdict_its_problems_and_the_next_command():
     screen = Screen()
-    screen.progress.show(Digest([Part("  WARNING: old archive")]))
-    screen.progress.show(Digest(verdict=["restored"], problems=["WARNING: w1 is off"], next_step=NextStep("see", "ls")))
+    screen.progress.show(Digest([Part("  WARNING: old archive", severity=Severity.WARNING)]))
+    screen.progress.show(
+        Digest(
+            verdict=["restored"],
+            problems=[Part("WARNING: w1 is off", severity=Severity.WARNING)],
+            next_step=NextStep("see", "ls"),
+        )
+    )
     screen.start("Clean up", hosts=["m1"], changed=True)
     screen.progress.finish(failed=False)
     assert screen.lines == [
@@ -96,7 +103,13 @@ def test_a_run_ends_with_its_verdict_its_problems_and_the_next_command():
 
 def test_the_error_of_a_report_comes_last_also_after_a_cleanup():
     screen = Screen()
-    screen.progress.show(Digest(verdict=["incomplete"], problems=["WARNING: slow"], next_step=NextStep("see", "ls")))
+    screen.progress.show(
+        Digest(
+            verdict=["incomplete"],
+            problems=[Part("WARNING: slow", severity=Severity.WARNING)],
+            next_step=NextStep("see", "ls"),
+        )
+    )
     screen.progress.fail(screen.start("Fail", is_silent=True), "m1", "w1 is off")
     screen.start("Clean up", hosts=["m1"], changed=True)
     screen.progress.finish(failed=True)
@@ -105,7 +118,7 @@ def test_the_error_of_a_report_comes_last_also_after_a_cleanup():
 
 def test_a_problem_waits_at_most_a_minute_for_the_end():
     screen = Screen()
-    screen.progress.show(Digest(problems=["WARNING: slow"]))
+    screen.progress.show(Digest(problems=[Part("WARNING: slow", severity=Severity.WARNING)]))
     screen.now = 60
     screen.progress.tick()
     assert screen.lines == ["WARNING: slow"]

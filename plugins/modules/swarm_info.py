@@ -352,6 +352,7 @@ data:
     lineages: {description: Which backed-up data each volume and path holds., type: list, elements: dict}
     links: {description: The real path of each source of a bind mount that has a symbolic link in it., type: dict}
     remotes: {description: An identifier of the storage behind each network volume and network mount point., type: dict}
+    anonymous_mounts: {description: The anonymous volumes with content below other mounts of tasks., type: list, elements: dict, version_added: 1.3.0}
     writers: {description: The writable mounts of standalone containers., type: list, elements: dict}
     lock: {description: The run that has the data lock of this host. Null if there is none., type: dict, version_added: 1.1.0}
     storage: {description: What M(quorate.swarm.swarm_storage_info) returns as C(storage)., type: dict}

@@ -24,6 +24,7 @@ if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker S
 #: Label of the volumes that this collection creates: `scratch` for temporary ones, `set-aside` for replaced data,
 #: `restored` for those of restore_files.
 OWN_VOLUME = "quorate.swarm.volume"
+ANONYMOUS = "anonymous volume"
 #: The suboptions that name data in the options of a module.
 DATA_OPTIONS: dict[str, t.Any] = {
     "kind": {"type": "str", "choices": ["volume", "bind mount"], "default": "volume"},
@@ -84,7 +85,7 @@ def obstacle_of(volume: Json, shared: t.Container[str]) -> str:
     if options.get("type") and not bound_path(options):
         return f"volume that the engine mounts (type {options['type']})"
     name = volume["Name"]
-    return "anonymous volume" if len(name) == 64 and set(name) <= set("0123456789abcdef") else ""
+    return ANONYMOUS if len(name) == 64 and set(name) <= set("0123456789abcdef") else ""
 
 
 class Volumes:

@@ -122,6 +122,18 @@ def allocated_bytes(path: Path) -> int:
     return int(printed.split()[0])
 
 
+def entry_sizes(directory: Path) -> t.Iterator[int]:
+    """The bytes of each entry of a tree, lazily; 0 for all but regular files. Raises OSError."""
+    pending = [str(directory)]
+    while pending:
+        with contextlib.suppress(FileNotFoundError), os.scandir(pending.pop()) as entries:
+            for entry in entries:
+                if entry.is_dir(follow_symlinks=False):
+                    pending.append(entry.path)
+                with contextlib.suppress(FileNotFoundError):
+                    yield entry.stat().st_size if entry.is_file(follow_symlinks=False) else 0
+
+
 def flush(path: Path) -> None:
     """Write everything that is pending on the file system of a path to its disk."""
     argv = ["sync", "--file-system", "--", str(path)]

@@ -34,6 +34,16 @@ class StandaloneWriter:
 
 
 @dataclasses.dataclass(frozen=True)
+class AnonymousMount:
+    """An anonymous volume with content, which a running task has below another mount."""
+
+    service_id: str
+    volume: str
+    target: str
+    size: int  #: bytes; a lower bound if it has very many files
+
+
+@dataclasses.dataclass(frozen=True)
 class ImageInfo:
     id: str
     names: list[str]  #: its tags, and its `name@digest` in registries
@@ -88,3 +98,4 @@ class DataInfo:
     storage: HostStorage | None = None
     #: The remote (data/network.py) of each network volume by its name, and of each network file system by its mount point.
     remotes: dict[str, str] = dataclasses.field(default_factory=dict)
+    anonymous_mounts: list[AnonymousMount] = dataclasses.field(default_factory=list)

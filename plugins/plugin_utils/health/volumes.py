@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import ANONYMOUS
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import ANONYMOUS, DataItem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
     LastBackup,
     LastVerification,

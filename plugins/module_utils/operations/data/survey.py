@@ -29,6 +29,7 @@ from ...engine.storage import BACKUP, bound_path
 from ...results.data_info import DataInfo, ImageInfo, Replica, Revision, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
 from ..recovery.read_storage import storage_of
+from .mount_survey import anonymous_mounts
 
 
 def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
@@ -53,6 +54,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         lineages=lineages,
         links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
         writers=list(_standalone_writers(containers, root)),
+        anonymous_mounts=list(anonymous_mounts(containers, volumes, root)),
         lock=holder(),
         remotes=remotes(volumes_of(engine)),
         storage=storage_of(engine, root),

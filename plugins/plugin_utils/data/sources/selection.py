@@ -11,6 +11,7 @@ import functools
 import json
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import ANONYMOUS
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
@@ -25,6 +26,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.exclusion import Exclusion
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.groups import BackupGroup, NodeGroups
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.hidden_volumes import (
+    HiddenVolume,
+    find_hidden_volumes,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network_storage import readers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import (
@@ -33,7 +38,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.setting
     overrides_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import (
-    ANONYMOUS,
     PRIVATE,
     DataItem,
     SwarmData,
@@ -183,6 +187,15 @@ class DataSelection:
                 if not any(f"{item.path}/".startswith(f"{each.path}/") for each in near):
                     found.append(item)
         return found
+
+    @functools.cached_property
+    def hidden_volumes(self) -> list[HiddenVolume]:
+        """The anonymous volumes with content below selected mounts, unless they are dumped, excluded or disposable."""
+        items = {item.key: item for item in self.wanted}
+        copied = []
+        for node_id, groups in self.groups.items():
+            copied += [items[node_id, data] for group in groups if group.method != "dump" for data in group.data]
+        return list(find_hidden_volumes(self.swarm, copied, self.excludes))
 
     def _unlocated_mounts(self) -> t.Iterator[tuple[Service, Json]]:
         """The selected mounts of services that have not run, for which no node has reported data."""

@@ -11,6 +11,7 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import ANONYMOUS
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
@@ -27,7 +28,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of
 
-ANONYMOUS = "anonymous volume"
 _NETWORK_VOLUME, _NETWORK_PATH = "network volume", "network file system"
 PRIVATE = "it has the swarm's state or archives, which the workers must not be able to read"
 
@@ -113,6 +113,12 @@ class SwarmData:
             return is_everywhere or storage.is_system_path(path)
         real = self.facts[node_id].links.get(path, "") if node_id in self.facts else ""
         return storage.leads_to_system_path(path, real, root)
+
+    def is_declared(self, service: Service, name: str) -> bool:
+        """Whether the user has declared a volume or a path disposable or shared for a service."""
+        mount = {"Type": "volume", "Source": name}
+        alone = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
+        return not storage.local_data(alone, self.workloads.policy)
 
     def why_unseen(self, node_id: str) -> str:
         """Why nothing is known of the volumes of a node."""

@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the data that seems to be in a selected mount, but is in an anonymous volume below it. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import Excludes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem, SwarmData
+
+
+@dataclasses.dataclass(frozen=True)
+class HiddenVolume:
+    service: str  #: name
+    node_id: str
+    target: str  #: the path in the container
+    size: int  #: bytes
+
+
+def find_hidden_volumes(
+    swarm: SwarmData, copied: t.Iterable[DataItem], excludes: t.Mapping[tuple[str, LocalData], list[str]]
+) -> t.Iterator[HiddenVolume]:
+    """The anonymous volumes that hide a part of the items whose files are `copied`."""
+    services = {service.facts.id: service for service in swarm.services.values()}
+    uses = {(item.node.id, use.service, use.target): (item, use) for item in copied for use in item.uses}
+    for node_id, facts in swarm.facts.items():
+        for hidden in (mount for mount in facts.anonymous_mounts if mount.service_id in services):
+            service = services[hidden.service_id]
+            targets = PathIndex((posixpath.normpath(mount["Target"]), mount["Target"]) for mount in service.mounts)
+            outer = max(targets.above(hidden.target), key=len, default="")
+            if (node_id, service.name, outer) not in uses:
+                continue
+            item, use = uses[node_id, service.name, outer]
+            inside = posixpath.join(use.subpath, posixpath.relpath(hidden.target, outer))
+            is_excluded = f"{inside}/*" in Excludes(excludes[item.key])
+            is_declared = any(swarm.is_declared(service, name) for name in (hidden.volume, hidden.target))
+            if not is_excluded and not is_declared:
+                yield HiddenVolume(service.name, node_id, hidden.target, hidden.size)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the disk on which an engine keeps its images, and whether it could pull one."""
+"""Find the disk on which an engine keeps its images, where they came from, and whether it could pull one."""
 
 from __future__ import annotations
 
@@ -12,14 +12,49 @@ import socket
 import struct
 from pathlib import Path
 
+from ..encoding import Json
 from ..engine.client import Engine
 from ..errors import SwarmError, Unsettled
+from ..parsing.image_reference import ImageReference
+from .programs import run_program
 
 #: containerd's defaults (containerd-config.toml(5)). Engines before 27 do not report the address.
 _ADDRESS = "/run/containerd/containerd.sock"
 _ROOT = Path("/var/lib/containerd")
 #: The file below its root that containerd keeps open.
 _DATABASE = "/io.containerd.metadata.v1.bolt/meta.db"
+#: The label that a pull or push leaves on a blob. Commas separate its repositories, and also the labels of a listing.
+_SOURCE = re.compile(r"containerd\.io/distribution\.source\.([^=,\s]+)=([^=\s]+)(?=,|\s|$)")
+
+
+def has_containerd_store(info: Json) -> bool:
+    """Whether the engine of a `docker info` keeps its images in the containerd store."""
+    return "containerd" in dict(info.get("DriverStatus") or ()).get("driver-type", "")
+
+
+def _address(info: Json) -> str:
+    return str((info.get("Containerd") or {}).get("Address") or _ADDRESS)
+
+
+def source_repositories(info: Json) -> dict[str, list[str]]:
+    """The repositories that have had each image of the containerd store, by ID. Empty if that cannot be read.
+
+    This store gives a digest even to an image that was built here. The Engine API has the origin only since 29.2.
+    """
+    if not has_containerd_store(info):
+        return {}
+    namespace = ((info.get("Containerd") or {}).get("Namespaces") or {}).get("Containers") or "moby"
+    argv = ["ctr", "--address", _address(info), "--namespace", namespace, "content", "ls"]
+    try:
+        listing = run_program(argv, attempted="list the content of containerd", remedy="Check containerd", timeout=20)
+    except SwarmError:
+        return {}
+    found = {}
+    for line in listing.splitlines():
+        if line.startswith("sha256:"):
+            sources = _SOURCE.findall(line)
+            found[line.split()[0]] = [f"{registry}/{path}" for registry, paths in sources for path in paths.split(",")]
+    return found
 
 
 def image_store(engine: Engine, data_root: Path) -> Path:
@@ -28,10 +63,10 @@ def image_store(engine: Engine, data_root: Path) -> Path:
     That is the engine's data root for the classic store, and the root of containerd for the containerd store.
     """
     info = engine.info()
-    if "containerd" not in dict(info.get("DriverStatus") or ()).get("driver-type", ""):
+    if not has_containerd_store(info):
         return data_root
     with contextlib.suppress(OSError):
-        for file in _open_files((info.get("Containerd") or {}).get("Address") or _ADDRESS):
+        for file in _open_files(_address(info)):
             if file.endswith(_DATABASE) and os.path.exists(file):
                 return Path(file[: -len(_DATABASE)])
     return _ROOT if _ROOT.is_dir() else data_root
@@ -64,7 +99,7 @@ def _open_files(address: str) -> list[str]:
 
 def pull_problem(engine: Engine, name: str) -> str:
     """Why this host could not pull an image that it lacks, as a clause; empty if it could. Changes nothing."""
-    if re.fullmatch(r"(sha256:)?[0-9a-f]{12,64}", name):
+    if ImageReference.parse(name).id:
         return f"this host lacks image {name}, and an image cannot be pulled by its ID"
     try:
         engine.distribution(name)

@@ -48,6 +48,9 @@ class ImageInfo:
     id: str
     names: list[str]  #: its tags, and its `name@digest` in registries
     services: list[str]  #: IDs of the services whose containers on this host have it
+    size: int = 0  #: bytes in the image store
+    #: In the containerd store, the repositories from which it was pulled or to which it was pushed. None if unknown.
+    repositories: list[str] | None = None
 
 
 @dataclasses.dataclass(frozen=True)

@@ -12,7 +12,6 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_remedies import MISSING_IMAGE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import is_image_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.backups import check_age
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
@@ -40,7 +39,7 @@ def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest
         return finding
     reference = services[name].facts.image
     for image in latest.images_of.get(name, ()):
-        if is_image_of(image, reference) and not image.limitation:
+        if image.matches(reference) and not image.limitation:
             command = f"ansible-playbook quorate.swarm.restore_data -e restore_data={shlex.quote(f'image/{name}')}"
             remedy = (
                 f"A recovery point has this image. To restore it and no data: {command}. Otherwise: {finding.remedy}"

@@ -13,6 +13,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ...data.image_store import has_containerd_store, source_repositories
 from ...data.lineage import read_lineages
 from ...data.locations import OWN_VOLUME, is_started, is_system_mount, name_of, obstacle_of, service_of
 from ...data.lock import holder
@@ -35,7 +36,7 @@ from .mount_survey import anonymous_mounts
 def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
     """Gather the subset `data` of swarm_info. `root` is the engine's data root."""
     containers = engine.containers()
-    status = dict(engine.info().get("DriverStatus") or ())
+    info = engine.info()
     recorded = list(read_lineages(root))
     volumes = _volumes(engine, containers, {each.source for each in recorded})
     names = {volume.name for volume in volumes}
@@ -48,8 +49,8 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
     }
     return DataInfo(
         volumes=volumes,
-        images=_images(engine, containers),
-        keeps_digests="containerd" in status.get("driver-type", ""),
+        images=_images(engine, containers, source_repositories(info)),
+        keeps_digests=has_containerd_store(info),
         services=_services(engine) if is_manager else [],
         lineages=lineages,
         links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
@@ -94,7 +95,7 @@ def _standalone_writers(containers: t.Iterable[Json], root: Path) -> t.Iterator[
                 yield StandaloneWriter(name_of(container), "", os.path.realpath(mount["Source"]))
 
 
-def _images(engine: Engine, containers: t.Iterable[Json]) -> list[ImageInfo]:
+def _images(engine: Engine, containers: t.Iterable[Json], sources: t.Mapping[str, list[str]]) -> list[ImageInfo]:
     services = collections.defaultdict(set)
     for container in filter(is_started, containers):
         services[container["ImageID"]].add(service_of(container))
@@ -102,7 +103,8 @@ def _images(engine: Engine, containers: t.Iterable[Json]) -> list[ImageInfo]:
     for image in engine.call("GET", "/images/json", attempted="read the images"):
         names = [*(image.get("RepoTags") or ()), *(image.get("RepoDigests") or ())]
         named = [name for name in names if not name.startswith("<none>")]
-        found.append(ImageInfo(image["Id"], named, sorted(services[image["Id"]] - {""})))
+        users = sorted(services[image["Id"]] - {""})
+        found.append(ImageInfo(image["Id"], named, users, image.get("Size") or 0, sources.get(image["Id"])))
     return found
 
 

@@ -120,7 +120,8 @@ class NewPoint:
             services={name: self._service(name) for name in sorted(used)},
             copies=copies,
             images=images,
-            skipped=[*self.selection.skipped, *self.images.skipped],
+            image_origins=self.images.origins,
+            skipped=self.selection.skipped,
             failures=[
                 *archive_failures,
                 *self._conflicts,

@@ -17,6 +17,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, bound_path
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import StoredData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Revision
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
@@ -96,6 +97,33 @@ class SavedImage:
     services: list[str]  #: names
     node_ids: list[str]  #: the nodes that had it
     limitation: str = ""  #: why its services cannot start from the saved copy; empty if they can
+    digests: list[str] | None = None  #: its `NAME@DIGEST` in the registries of its services; None before release 1.3.0
+    allocated: int = 0  #: bytes in the image store of its node; 0 before release 1.3.0
+    #: The nodes for which it was saved only because no registry is known to have it.
+    optional_node_ids: list[str] = dataclasses.field(default_factory=list)
+
+    @property
+    def is_optional(self) -> bool:
+        """Whether neither the user nor a dump has asked for it, so that it never fails a run."""
+        return bool(self.optional_node_ids) and set(self.node_ids) <= set(self.optional_node_ids)
+
+    def matches(self, reference: str) -> bool:
+        """Whether it was saved under the tag or the ID that a spec names."""
+        parsed = ImageReference.parse(reference)
+        return self.id.startswith(parsed.id) if parsed.id else parsed.local_tag in self.tags
+
+
+@dataclasses.dataclass(frozen=True)
+class ImageOrigin:
+    """Where the image of a service came from."""
+
+    reference: str  #: as in the spec
+    ids: list[str]  #: the versions that its tasks ran; without a running task, those that the nodes had
+    source: t.Literal["registry", "local", "unknown"]
+    #: `requested` by the user or for a dump, `declined` with `image: false`, or by `default` only if no registry has it.
+    saving: t.Literal["requested", "declined", "default"] = "default"
+    is_registry_on_node: bool = False
+    provider: str = ""  #: the service of this swarm that is its registry
 
 
 @dataclasses.dataclass(frozen=True)
@@ -278,6 +306,8 @@ class Point:
     reminders: list[str] = dataclasses.field(default_factory=list)
     #: Of every service with mounts, by name; empty before release 1.3.0.
     revisions: dict[str, Revision] = dataclasses.field(default_factory=dict)
+    #: Of every service, by name; empty before release 1.3.0.
+    image_origins: dict[str, ImageOrigin] = dataclasses.field(default_factory=dict)
 
     @classmethod
     def parse(cls, text: bytes, name: str) -> Point:
@@ -330,6 +360,19 @@ class Point:
             for name in image.services:
                 found[name].append(image)
         return dict(found)
+
+    @functools.cached_property
+    def images_by_id(self) -> dict[str, SavedImage]:
+        return {image.id: image for image in reversed(self.images)}
+
+    @property
+    def services_needing_images(self) -> set[str]:
+        """The services whose newest saved image is kept and restored, even if only an older point has it."""
+        names = set(self.ledger.images if self.ledger else ())
+        for name, origin in self.image_origins.items():
+            if origin.source != "registry" and origin.saving == "default":
+                names.add(name)
+        return names
 
     def is_skipped(self, known: KnownData) -> bool:
         return f"{known.data} on {known.hostname}" in self._skipped_subjects

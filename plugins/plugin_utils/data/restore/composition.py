@@ -278,6 +278,7 @@ class Composition:
             self._base,
             archive=archived.archive,
             revisions=archived.revisions,
+            image_origins=archived.image_origins,
             nodes=list(nodes.values()),
             services={name: recorded[name] for name in sorted(names)},
             copies=self._copies,

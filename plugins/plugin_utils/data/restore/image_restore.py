@@ -26,7 +26,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import has_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import IMAGE_ONLY, recorded_choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ServiceStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import is_image_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
@@ -46,7 +45,7 @@ def parse_request(values: t.Iterable[t.Any]) -> tuple[list[Selector], list[Selec
 
 def current_image(point: Point, service: Service, node_ids: t.Collection[str]) -> SavedImage | None:
     """The saved image that a service names now, preferably in the version that one of these nodes had."""
-    own = (each for each in point.images_of.get(service.name, ()) if is_image_of(each, service.facts.image))
+    own = (each for each in point.images_of.get(service.name, ()) if each.matches(service.facts.image))
     return max(own, key=lambda each: any(key in node_ids for key in each.node_ids), default=None)
 
 

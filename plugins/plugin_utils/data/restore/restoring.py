@@ -33,7 +33,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.command
     has_restore_command,
     restore_command,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.images import tags_of_image
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, prefixed, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
@@ -238,16 +237,9 @@ def saved_image(point: Point, service: str, node_id: str) -> SavedImage | None:
     """The saved image of a service: preferably the one that has made its dump, in the version that a node had."""
     return max(
         point.images_of.get(service, ()),
-        key=lambda image: (is_image_of(image, point.services[service].image), node_id in image.node_ids),
+        key=lambda image: (image.matches(point.services[service].image), node_id in image.node_ids),
         default=None,
     )
-
-
-def is_image_of(image: SavedImage, reference: str) -> bool:
-    """Whether an image reference in a spec resolves to this saved image once it is loaded."""
-    if tags := tags_of_image(reference):
-        return tags[0] in image.tags
-    return image.id.removeprefix("sha256:").startswith(reference.removeprefix("sha256:"))
 
 
 def image_of(point: Point, service: str, node_id: str) -> str:

@@ -7,18 +7,16 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.image_archive import UNSAVABLE_IMAGE
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import ImageOrigin, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.image_origins import SwarmImages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
-
-_IMAGE_ID = re.compile(r"(sha256:)?[0-9a-f]{12,64}")
 
 
 @dataclasses.dataclass
@@ -31,78 +29,87 @@ class WantedImages:
     undumped: set[str] = dataclasses.field(default_factory=set)
     failures: list[str] = dataclasses.field(default_factory=list)
     notes: list[str] = dataclasses.field(default_factory=list)  #: warnings
-    skipped: list[str] = dataclasses.field(
-        default_factory=list
-    )  #: those that are not saved, and may be lost with the swarm
+    origins: dict[str, ImageOrigin] = dataclasses.field(default_factory=dict)  #: of all services, by name
+
+
+@dataclasses.dataclass(frozen=True)
+class _ImageUse:
+    service: Service
+    node_id: str
+    image: ImageInfo
+    is_optional: bool
 
 
 def wanted_images(selection: DataSelection, selectors: t.Sequence[Selector]) -> WantedImages:
-    """The images of the services that are selected for it, in every version that a node has.
+    """The images that are selected, that make dumps, or that no registry is known to have. `image: false` wins.
 
-    A dump cannot be restored without the image that made it, so that one is saved too unless the service declines.
+    A dump needs only the version that makes it. The others are saved in every version that a node has.
     """
-    swarm, wanted, dumping = selection.swarm, WantedImages(), _dumping_nodes(selection)
-    images = {node_id: _NodeImages(facts.images) for node_id, facts in swarm.facts.items()}
+    swarm = selection.swarm
+    wanted = WantedImages()
+    images = SwarmImages(swarm)
+    dumping = _dumping_nodes(selection)
     with_database = _database_nodes(selection)
-    unsaved: dict[str, dict[str, ImageInfo]] = {}  # the versions that the nodes have, by service and node ID
+    uses = collections.defaultdict(list)  # by image ID
     for name, service in swarm.services.items():
-        setting = selection.settings[name].image
-        is_selected = setting or any(each.selects_service(service.names) for each in selectors)
         if not service.facts.image:
             continue
-        found = {node_id: image for node_id, own in images.items() if (image := own.of(service))}
-        if not is_selected and setting is None and dumping[name]:
-            found = {node_id: image for node_id, image in found.items() if node_id in dumping[name]}
-            if lacking := sorted(swarm.nodes[node_id].hostname for node_id in dumping[name].difference(found)):
-                wanted.notes.append(
-                    f"image {service.facts.image} is not saved from {', '.join(lacking)}, whose engine does not list it, "
-                    f"and the dump of service {name} cannot be restored without it. {UNSAVABLE_IMAGE}"
-                )
-        elif not is_selected and setting is None and with_database[name]:
-            found = {node_id: image for node_id, image in found.items() if node_id in with_database[name]}
-            wanted.undumped.add(name)
-        elif not is_selected:
-            unsaved[name] = found
+        versions = images.versions(service)
+        origin = images.origin(service, versions.values())
+        setting = selection.settings[name].image
+        if setting is False:
+            wanted.origins[name] = dataclasses.replace(origin, saving="declined")
             continue
-        if is_selected:
+        required = dumping[name] or with_database[name]
+        if setting or any(selector.selects_service(service.names) for selector in selectors):
             wanted.selected.add(name)
-        if is_selected and not found:
-            wanted.failures.append(f"Could not save image {service.facts.image} of service {name}: no node has it.")
-        for node_id, image in found.items():
-            known = wanted.images.get(image.id) or SavedImage(image.id, "", 0, [], [], [])
-            is_lossy = is_selected and "@" in service.facts.image and not swarm.facts[node_id].keeps_digests
-            wanted.images[image.id] = dataclasses.replace(
-                known,
-                tags=sorted({*known.tags, *tags_of_image(service.facts.image)}),
-                services=sorted({*known.services, name}),
-                node_ids=list(dict.fromkeys([*known.node_ids, node_id])),
-                limitation=known.limitation or (_digest_is_lost(service) if is_lossy else ""),
+            required = set(swarm.facts)
+            if not versions:
+                wanted.failures.append(f"Could not save image {service.facts.image} of service {name}: no node has it.")
+        elif lacking := sorted(swarm.nodes[node_id].hostname for node_id in dumping[name].difference(versions)):
+            wanted.notes.append(
+                f"image {service.facts.image} is not saved from {', '.join(lacking)}, whose engine does not list it, "
+                f"and the dump of service {name} cannot be restored without it. {UNSAVABLE_IMAGE}"
             )
-    wanted.skipped = _skipped(selection, unsaved, wanted.images)
+        elif with_database[name]:
+            wanted.undumped.add(name)
+        wanted.origins[name] = dataclasses.replace(origin, saving="requested") if required else origin
+        for node_id, image in versions.items():
+            if node_id in required:
+                uses[image.id].append(_ImageUse(service, node_id, image, is_optional=node_id not in required))
+    wanted.images = {image_id: _image_for(own, selection, wanted.selected) for image_id, own in uses.items()}
     return wanted
 
 
-def _skipped(
-    selection: DataSelection, unsaved: t.Mapping[str, t.Mapping[str, ImageInfo]], saved: t.Mapping[str, SavedImage]
-) -> list[str]:
-    """The images at risk. One that is saved for another service comes back on the nodes that are recorded with it."""
-    swarm, at_risk = selection.swarm, collections.defaultdict(list)  # the services, by image and reason
-    for name, versions in unsaved.items():
-        service = swarm.services[name]
-        image, tags = service.facts.image.partition("@")[0], set(tags_of_image(service.facts.image))
-        lacking = []
-        for node_id, version in versions.items():
-            copy = saved.get(version.id)
-            if not copy or node_id not in copy.node_ids or not tags <= set(copy.tags) or "@" in service.facts.image:
-                lacking.append(swarm.nodes[node_id].hostname)
-        risk = _risk(service, versions.values(), swarm.nodes.values())
-        if not risk or (versions and not lacking):
-            continue
-        if len(lacking) < len(versions):
-            image += f" on {', '.join(sorted(lacking))}"
-            risk = "it is saved with a dump, but a restore loads it on these nodes only if swarm_data_images selects it"
-        at_risk[image, risk].append(name)
-    return [f"image {image} ({', '.join(names)}): {risk}" for (image, risk), names in at_risk.items()]
+def _image_for(uses: t.Sequence[_ImageUse], selection: DataSelection, selected: t.Container[str]) -> SavedImage:
+    """Merge the uses of one image. An optional one is preferably read from a node that uploads data anyway."""
+    references = {use.service.name: ImageReference.parse(use.service.facts.image) for use in uses}
+    required = dict.fromkeys(use.node_id for use in uses if not use.is_optional)
+    optional = sorted(
+        {use.node_id for use in uses}.difference(required),
+        key=lambda node_id: (node_id not in selection.groups, node_id),
+    )
+    node_ids = [*required, *optional]
+    keeps_digests = selection.swarm.facts[node_ids[0]].keeps_digests
+    pinned = sorted(name for name, reference in references.items() if reference.digest and name in selected)
+    if keeps_digests:  # this store invents a digest for every tag
+        digests = {f"{known.name}@{known.digest}" for known in references.values() if known.digest == uses[0].image.id}
+    else:
+        repositories = {reference.repository for reference in references.values()}
+        names = {name for use in uses for name in use.image.names if "@" in name}
+        digests = {name for name in names if ImageReference.parse(name).repository in repositories}
+    return SavedImage(
+        id=uses[0].image.id,
+        snapshot="",
+        size=0,
+        tags=sorted({reference.local_tag for reference in references.values()} - {""}),
+        services=sorted(references),
+        node_ids=node_ids,
+        limitation=_digest_is_lost(pinned) if pinned and not keeps_digests else "",
+        digests=sorted(digests),
+        allocated=max(use.image.size for use in uses),
+        optional_node_ids=optional,
+    )
 
 
 def _dumping_nodes(selection: DataSelection) -> dict[str, set[str]]:
@@ -127,53 +134,9 @@ def _database_nodes(selection: DataSelection) -> dict[str, set[str]]:
     return found
 
 
-def _risk(service: Service, copies: t.Collection[ImageInfo], nodes: t.Iterable[Node]) -> str:
-    """Why an image that is not saved could not be pulled after the loss of all nodes; empty if no reason is known."""
-    registry, slash, dummy = service.facts.image.partition("/")
-    own = {"localhost", "127.0.0.1", *(name for node in nodes for name in (node.hostname, node.address))}
-    if slash and registry.partition(":")[0] in own:
-        return (
-            "its registry is in this swarm. Back up the registry's volume and save its image, or use swarm_data_images"
-        )
-    if copies and not any("@" in name for image in copies for name in image.names):
-        return "it came from no registry, and cannot come back unless swarm_data_images selects it"
-    return ""
-
-
-class _NodeImages:
-    """The images of one node."""
-
-    def __init__(self, images: t.Sequence[ImageInfo]) -> None:
-        self._images = images
-        self._by_service = {service: image for image in reversed(images) for service in image.services}
-        self._by_name = {name[max(name.find("@"), 0) :]: image for image in reversed(images) for name in image.names}
-
-    def of(self, service: Service) -> ImageInfo | None:
-        """The image with which the node runs a service, or would run it."""
-        if service.facts.id in self._by_service:
-            return self._by_service[service.facts.id]
-        reference = service.facts.image.removeprefix("docker.io/").removeprefix("library/")
-        name, dummy, digest = reference.partition("@")
-        if digest:
-            return self._by_name.get(f"@{digest}")
-        if _IMAGE_ID.fullmatch(name):
-            start = f"sha256:{name.removeprefix('sha256:')}"
-            return next((image for image in self._images if image.id.startswith(start)), None)
-        return self._by_name.get(tags_of_image(name)[0])
-
-
-def tags_of_image(reference: str) -> list[str]:
-    """The tag under which a loaded image is found again. An image that is named by its ID needs none."""
-    name, dummy, digest = reference.partition("@")
-    if _IMAGE_ID.fullmatch(name):
-        return []
-    if ":" in name.rpartition("/")[2]:
-        return [name]
-    return [f"{name}:{digest.replace(':', '-')[:19] if digest else 'latest'}"]
-
-
-def _digest_is_lost(service: Service) -> str:
+def _digest_is_lost(services: t.Sequence[str]) -> str:
+    subject = f"services {', '.join(services)} name their" if services[1:] else f"service {services[0]} names its"
     return (
-        f"service {service.name} names its image by digest, which the classic image store drops when it saves an image. "
-        "It can start again only if its registry is back, or if it is deployed with --resolve-image never"
+        f"{subject} image by digest, which the classic image store drops when it saves an image. "
+        "Such a service can start again only if its registry is back, or if it is deployed with --resolve-image never"
     )

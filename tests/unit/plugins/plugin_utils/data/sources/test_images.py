@@ -64,13 +64,6 @@ def test_the_image_that_makes_a_dump_is_saved_unless_the_service_declines(label,
     assert not any(each.limitation for each in found.images.values()) and not found.selected
 
 
-def test_an_image_of_several_services_is_skipped_in_one_line():
-    services = [app(name, image="shop:1") for name in ("api", "web")]
-    play = data_play(*services, images={"w1": [ImageInfo(NEW, ["shop:1"], ["id-api", "id-web"])]})
-    (line,) = wanted_images(DataSelection(swarm_of(play), play.shared), []).skipped
-    assert line.startswith("image shop:1 (api, web): ")
-
-
 @pytest.mark.parametrize(("label", "warnings"), [({}, 1), ({"image": "false"}, 0)])
 def test_the_image_of_a_dump_that_the_engine_does_not_list_is_a_warning(label, warnings):
     db = app("db", "db", image="db:1", backup="true", dump="out", restore="in")
@@ -78,16 +71,6 @@ def test_the_image_of_a_dump_that_the_engine_does_not_list_is_a_warning(label, w
     found = wanted_images(DataSelection(swarm_of(play), play.shared), [])
     assert (len(found.notes), found.failures) == (warnings, [])
     assert all(word in note for note in found.notes for word in ("db:1", "w1", "image: false", "29.9.0"))
-
-
-@pytest.mark.parametrize(("nodes", "skipped"), [(["w1"], []), (["w1", "w2"], ["image shop:1 on w2 (web)"])])
-def test_an_image_that_is_saved_with_a_dump_is_skipped_only_where_no_restore_loads_it(nodes, skipped):
-    db = app("db", "db", image="shop:1", backup="true", dump="out", restore="in")
-    images = {node: [ImageInfo(NEW, ["shop:1"], [])] for node in nodes}
-    play = data_play(db, app("web", image="shop:1"), volumes={"w1": ["db"]}, images=images)
-    found = wanted_images(DataSelection(swarm_of(play), play.shared), [])
-    assert list(found.images) == [NEW]
-    assert [line.partition(": ")[0] for line in found.skipped] == skipped
 
 
 @pytest.mark.parametrize(("label", "is_saved"), [({}, True), ({"image": "false"}, False)])

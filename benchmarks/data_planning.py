@@ -5,7 +5,7 @@
 
 CPU time on the controller for a swarm of three nodes. Each service has a named volume, a volume per slot and a bind
 mount, and every third has a dump. `select` is the selection and the manifest of `backup_data`, and `restore` the plan
-of `restore_data=all`.
+of `restore_data=all`. `readiness` is the forecast from a stored manifest; `select` includes recording its input.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from common import Bench, Series
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.forecast import forecast
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
@@ -73,6 +74,12 @@ def select(play: Play) -> ChosenPoint:
     return ChosenPoint(point, [])
 
 
+def readiness(play: Play) -> None:
+    found = forecast(play.required("point", ChosenPoint))
+    if not found.services or found.returning != found.services:
+        raise RuntimeError(found)
+
+
 def seconds_of(plan: Callable[[Play], object], count: int) -> Callable[[], float]:
     point = encode(select(swarm(count)))
 
@@ -90,5 +97,5 @@ def measure(bench: Bench) -> list[Series]:
     few, many = f"{FEW} services", f"{MANY} services"
     return [
         Series(name, "s", few, bench.rounds({few: seconds_of(plan, FEW), many: seconds_of(plan, MANY)}))
-        for name, plan in (("select", select), ("restore", restore_data.plan))
+        for name, plan in (("select", select), ("restore", restore_data.plan), ("readiness", readiness))
     ]

@@ -176,3 +176,10 @@ groups:
             The backup of {{ $labels.source }} on {{ $labels.hostname }} was last verified {{ $value | humanizeDuration
             }} ago
           description: Run quorate.swarm.verify_backup with verify_backup_data=true.
+      - alert: SwarmServiceHasRecoveryGap
+        expr: quorate_swarm_recovery_gaps > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Service {{ $labels.service }} would not return in full after the loss of all hosts
+          description: Run quorate.swarm.health, which names the gap and the setting that closes it.

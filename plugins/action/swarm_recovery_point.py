@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import typing as t
 from pathlib import Path
 
@@ -22,12 +23,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     main_repository,
+    other_repositories,
     repository_in_use,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import is_id
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
@@ -56,6 +59,7 @@ ARGUMENTS: Json = {
     "records": {"type": "list", "elements": "dict", "default": []},
     "manifest": {"type": "dict"},
     "sheet": {"type": "dict"},
+    "readiness": {"type": "dict"},
     "parts": {"type": "int", "default": 1},
     "archive": {"type": "str", "default": ""},
     "cluster_ids": {"type": "list", "elements": "str", "default": []},
@@ -112,13 +116,15 @@ class ActionModule(ActionBase):
             directory = Path(create_temporary_directory())
             return reading.read_next_part(catalog.repository, args["parts"], directory, check_mode=check_mode)
         if step == "status":
-            return evidence.status(catalog, args["cluster_ids"])
+            return evidence.status(catalog, args["cluster_ids"], other_repositories(settings, catalog.repository))
         if step == "record":
             records = [decode(VerificationRecord, each, "records") for each in args["records"]]
             recorded = evidence.record(catalog, records, check_mode=check_mode)
             for problem in recorded.problems:
                 self._display.warning(printable(problem))
-            return recorded
+            others = other_repositories(settings, catalog.repository)
+            readiness = evidence.readiness_after(catalog, args["cluster_ids"], records, others)
+            return dataclasses.replace(recorded, readiness=list(readiness))
         return _write(catalog, args, settings, check_mode=check_mode)
 
 
@@ -147,13 +153,14 @@ def _labels(swarms: t.Iterable[Json]) -> set[str]:
 
 def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool) -> object:
     """Run the step `store` or `copy`."""
-    point, sheet = decode(Point, args["manifest"], "manifest"), recovery_sheet(args["sheet"], settings)
+    point = decode(Point, args["manifest"], "manifest")
+    sheet_of = functools.partial(recovery_sheet, args["sheet"], settings)
     takes_all = boolean(settings.get("swarm_prune_all_series"))
     if args["step"] == "copy":
         source = copying.SourcePoints(
             catalog,
             point.cluster_id,
-            sheet,
+            sheet_of(decode(Readiness, args["readiness"], "readiness") if args["readiness"] else None),
             create_temporary_directory,
             lambda line: Display().display(printable(line)),
             point.id,
@@ -165,7 +172,10 @@ def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool
     if check_mode:
         return StoredPoint(point, [])
     archive = Path(args["archive"]) if args["archive"] else None
-    return storing.store(catalog, point, archive, Path(create_temporary_directory()), sheet=sheet, takes_all=takes_all)
+    staging = Path(create_temporary_directory())
+    stored = storing.store(catalog, point, archive, staging, sheet_of=sheet_of, takes_all=takes_all)
+    verified = evidence.all_verified(catalog, point.cluster_id, other_repositories(settings, catalog.repository))
+    return dataclasses.replace(stored, readiness=stored.readiness.with_tests(verified) if stored.readiness else None)
 
 
 def _named_points(settings: Settings) -> Json:

@@ -59,3 +59,11 @@ def seconds_of(timestamp: str) -> float:
         return 0.0
     offset = int(f"{match[3]}1") * (int(match[4]) * 3600 + int(match[5]) * 60) if match[3] else 0
     return moment(f"{match[1]}Z") + float(match[2] or 0) - offset
+
+
+def age_text(seconds: float) -> str:
+    """An age in its largest unit that gives at least 2."""
+    for unit, length in (("days", 86400), ("hours", 3600), ("minutes", 60)):
+        if seconds >= 2 * length:
+            return f"{int(seconds // length)} {unit}"
+    return "less than 2 minutes"

@@ -81,6 +81,10 @@ options:
     description: The facts of the swarm for the recovery sheet, which V(store) and V(copy) then write.
     type: dict
     version_added: 1.1.0
+  readiness:
+    description: For the sheet of V(copy), the RV(readiness) that V(store) has returned.
+    type: dict
+    version_added: 1.3.0
   parts:
     description: Number of runs of V(read_part) that together read the repository once.
     type: int
@@ -154,6 +158,11 @@ new_labels:
   returned: with V(copy)
   type: list
   elements: str
+  version_added: 1.3.0
+readiness:
+  description: Which services a restore would bring back. With V(record), a list with an entry for each of O(cluster_ids).
+  returned: with V(store) and V(record)
+  type: raw
   version_added: 1.3.0
 place: {description: "The repository, for reports.", returned: with V(prepare), type: dict, version_added: 1.1.0}
 sheet_line: {description: Where the recovery sheet is., returned: with V(store), type: str, version_added: 1.1.0}

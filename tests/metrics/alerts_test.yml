@@ -182,3 +182,16 @@ tests:
       - expr: count by (alertname) (ALERTS)
         eval_time: 28h
         exp_samples: []
+
+  - name: only a service with a gap raises an alarm
+    interval: 10m
+    input_series:
+      - series: 'quorate_swarm_recovery_gaps{cluster_id="blue",service="db"}'
+        values: "0x10"
+      - series: 'quorate_swarm_recovery_gaps{cluster_id="blue",service="wiki"}'
+        values: "2x10"
+    promql_expr_test:
+      - expr: count by (alertname, service) (ALERTS)
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="SwarmServiceHasRecoveryGap", service="wiki"}', value: 1}

@@ -98,6 +98,7 @@ class History:
         self.down, self.removed, self.created, self.decisions = set(), set(), 0, 0
         #: In place of the defaults: the task history by service, and by node its labels and the ages of its copies.
         self.tasks, self.labels, self.ages = {}, {}, {}
+        self.sheet_of = None
         self.apps = {}  #: by name, services of any other shape
 
     def run(self, name, *nodes, source=None):
@@ -159,7 +160,9 @@ class History:
         )
         new = NewPoint(play, swarm_of(play).swarm, f"{self.now:%Y-%m-%dT%H:%M:%SZ}")
         self.notes = new.comparison.notes
-        return None if is_killed else storing.store(catalog, new.manifest(), None, self.staging, takes_all=takes_all)
+        if is_killed:
+            return None
+        return storing.store(catalog, new.manifest(), None, self.staging, sheet_of=self.sheet_of, takes_all=takes_all)
 
     def _upload(self, node, step, fails):
         for method, data in (

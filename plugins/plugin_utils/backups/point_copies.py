@@ -10,8 +10,6 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.reminders import (
-    SECRET,
-    SHEET,
     Reminder,
     is_sheet_line,
 )
@@ -77,6 +75,6 @@ def copy_reminders(outcome: Outcome[CopiedPoints], *, is_routine: bool) -> t.Ite
     for copy in outcome.value.copies if outcome.value else ():
         is_known = is_routine and not copy.is_created and len(copy.copied) == 1
         for line in filter(is_sheet_line, copy.lines):
-            yield Reminder(SHEET, f"copy {copy.place.label}: {line}", is_known)
+            yield Reminder(f"copy {copy.place.label}: {line}", is_known)
         if not copy.problems:
-            yield Reminder(SECRET, password_line(copy.place), is_known)
+            yield Reminder(password_line(copy.place), is_known)

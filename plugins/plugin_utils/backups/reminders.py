@@ -5,22 +5,15 @@
 
 from __future__ import annotations
 
-import collections
 import dataclasses
 import hashlib
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed
-
-SHEET = "recovery sheet"
-SECRET = "needed secret"
-SKIPPED = "skipped item"
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail
 
 
 @dataclasses.dataclass(frozen=True)
 class Reminder:
-    topic: str  #: a noun by which unchanged reminders are counted
     text: str
     is_known: bool = False  #: whether the previous backup printed it too
 
@@ -30,14 +23,8 @@ class Reminder:
 
 
 def reminder_lines(reminders: t.Sequence[Reminder]) -> list[str]:
-    """The reminders that are known share one brief line."""
-    unchanged = [each for each in reminders if each.is_known]
-    topics = collections.Counter(each.topic for each in unchanged)
-    brief = (
-        f"Unchanged reminders (-v shows them): {', '.join(counted(count, topic) for topic, count in topics.items())}"
-    )
-    new = [each.text for each in reminders if not each.is_known]
-    return [*new, *condensed([each.text for each in unchanged], brief)]
+    """Only -v shows the reminders that are known."""
+    return [detail(reminder.text) if reminder.is_known else reminder.text for reminder in reminders]
 
 
 def is_sheet_line(line: str) -> bool:

@@ -10,6 +10,7 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Ledger, Point, Review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
 
 
@@ -64,6 +65,7 @@ class StoredPoint:
     sheet_line: str = ""  #: where the recovery sheet is
     damage: str = ""  #: what is known to be damaged, with the commands that repair it
     changed: bool = True
+    readiness: Readiness | None = None  #: None in check mode
 
 
 @dataclasses.dataclass
@@ -119,6 +121,7 @@ class ChosenPoint:
     passed_over: list[PassedOver] = dataclasses.field(default_factory=list)
     problems: list[str] = dataclasses.field(default_factory=list)  #: sentences on bad manifests and archives
     changed: bool = False
+    unarchived_services: list[str] = dataclasses.field(default_factory=list)  #: those that an older archive lacks
 
 
 @dataclasses.dataclass(frozen=True)
@@ -135,6 +138,7 @@ class ChosenPoints:
 class RecordedResults:
     problems: list[str]  #: why the record of a swarm was not written
     changed: bool
+    readiness: list[Readiness] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -149,6 +153,7 @@ class SwarmBackups:
     newest: Point | None = None  #: as it is stored
     archive_point: str = ""  #: the ID of the newest point with an archive that has not failed verification
     damage: str = ""  #: what is known to be damaged, with the commands that repair it
+    readiness: Readiness | None = None  #: None without points
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,6 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison, ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem, SwarmData
@@ -35,6 +36,7 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
     earlier = list(counting_archive_of(data.archive_point, health, limit=options.backup_hours, now=play.now))
     unprotected: list[DataItem] = []
     findings: list[Finding] = []
+    own = play
     try:
         if swarm is None or not swarm.host:
             raise Refused("list the volumes", "no manager with a leader has answered")
@@ -52,7 +54,10 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
             findings.append(Finding("data_unchecked", "warning", what, remedy=error.remedy or "Run again"))
     names = ((member.host, member.hostname, member.node_id) for member in health.members)
     accepted = AcceptedFindings(play.shared.swarm_accepted_findings, names)
+    unknown = Readiness(health.cluster_id, problem=backups.problem or "there is no recovery point")
+    readiness = (backups.readiness or unknown).accepting(play.shared.swarm_accepted_findings)
     findings += [
+        *data_backups.check_readiness(readiness, is_required=own.shared.swarm_require_readiness),
         *data_backups.check_repository(data),
         *data_backups.check_copies(backups),
         *data_backups.check_verifications(data, accepted, health.host or ""),
@@ -63,7 +68,10 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
     emptied = {finding.object for finding in findings if finding.id == "data_lost"}
     earlier = [each for each in earlier if each.id != "service_unpinned" or each.object not in emptied]
     return with_findings(
-        play, dataclasses.replace(health, data=data), [*earlier, *findings], without=set(health.findings)
+        play,
+        dataclasses.replace(health, data=data, readiness=readiness),
+        [*earlier, *findings],
+        without=set(health.findings),
     )
 
 

@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases impo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
@@ -148,6 +149,7 @@ class SwarmSummary:
     newest_archive: NewestArchive | None
     members: list[NodeHealth]
     services_below: int  #: services with fewer tasks than desired
+    readiness: Readiness | None = dataclasses.field(default=None, kw_only=True)  #: None without swarm_data_repository
 
 
 @dataclasses.dataclass(frozen=True)

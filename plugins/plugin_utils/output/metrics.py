@@ -13,6 +13,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past, moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import OUTCOMES, Readiness
 
 _PREFIX = "quorate_swarm_"
 
@@ -59,6 +60,10 @@ HELP = {
     "recovery_point_size_bytes": "Size of the data in the last complete recovery point, before deduplication.",
     "recovery_point_pause_seconds": "Longest pause of a container for the last complete recovery point.",
     "recovery_point_volume_timestamp_seconds": "When this volume was copied for the last complete recovery point, in seconds since 1970.",
+    "recovery_known": "Whether it is known which services would return after the loss of all hosts.",
+    "recovery_services": "Working services by what a restore on blank hosts would make of them.",
+    "recovery_gaps": "Gaps in the recovery of this working service that are not accepted.",
+    "recovery_data_timestamp_seconds": "When the oldest data that this service would get was copied, in seconds since 1970.",
 }
 
 #: The name, labels and value of a metric.
@@ -124,6 +129,19 @@ def point_metrics(point: Point, size: int, paused: float) -> MetricsFile:
             ("recovery_point_volume_timestamp_seconds", {**labels, "method": copy.method}, moment(copy.created))
         )
     return render("recovery_point", point.cluster_id, samples)
+
+
+def readiness_metrics(readiness: Readiness) -> MetricsFile:
+    """backup_data, verify_backup and health write this same file, so it has the newest answer."""
+    samples: list[Sample] = [("recovery_known", {}, not readiness.problem)]
+    outcomes = [service.outcome for service in readiness.working]
+    if not readiness.problem:
+        samples += [("recovery_services", {"outcome": outcome}, outcomes.count(outcome)) for outcome in OUTCOMES]
+    for service in readiness.working:
+        samples.append(("recovery_gaps", {"service": service.name}, len(service.alarms)))
+        if service.data_time:
+            samples.append(("recovery_data_timestamp_seconds", {"service": service.name}, moment(service.data_time)))
+    return render("readiness", readiness.cluster_id, samples)
 
 
 def volume_labels(node_id: str, hostname: str, kind: str, source: str) -> dict[str, str]:

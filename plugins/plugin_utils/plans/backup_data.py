@@ -27,9 +27,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.point_copies
     report_copies,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.reminders import (
-    SECRET,
-    SHEET,
-    SKIPPED,
     Reminder,
     is_sheet_line,
     reminder_lines,
@@ -46,6 +43,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.node_ste
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.pause_victims import pause_victims
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import suspect_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import report_readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
     CopiedPoints,
     OpenedRepository,
@@ -60,6 +59,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
     MetricsFile,
     data_run_metrics,
     point_metrics,
+    readiness_metrics,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
@@ -118,6 +118,7 @@ class PointStats:
     paused: float = 0.0  #: seconds of the longest pause
     suspect: int = 0  #: how many of the volumes
     kept: int = 0  #: how many of them have a kept copy from before a possible loss
+    readiness: Readiness | None = None  #: None if no point was stored
 
 
 @dataclasses.dataclass(frozen=True)
@@ -233,7 +234,7 @@ def manifests(play: Play) -> ManifestsPlan:
     decided = ManifestsPlan()
     for point in _opened_points(play):
         manifest = point.manifest()
-        fingerprints = [each.fingerprint for each in _reminders(play, point, manifest)]
+        fingerprints = [each.fingerprint for each in _reminders(play, point)]
         decided.steps[point.manager] = dataclasses.replace(manifest, reminders=fingerprints)
         if archived := _archive_manifest(play, point):
             decided.sheets[point.manager] = facts_of(play, point.selection.swarm.swarm, archived)
@@ -249,25 +250,24 @@ def _opened(play: Play, new: NewPoint) -> OpenedRepository:
     return play.outcome("opened", OpenedRepository, new.manager).read_as(OpenedRepository)
 
 
-def _reminders(play: Play, new: NewPoint, point: Point) -> list[Reminder]:
+def _reminders(play: Play, new: NewPoint) -> list[Reminder]:
     """The reminders that are known before the point is stored."""
-    reminders = [Reminder(SKIPPED, f"Skipped {line}") for line in point.skipped]
     if play.check:
-        return reminders
+        return []
     opened = _opened(play, new)
     secrets = [*unlock_key_lines(play, _archive_manifest(play, new)), password_line(opened.place)]
-    reminders += [Reminder(SECRET, line) for line in secrets]
+    reminders = [Reminder(line) for line in secrets]
     known = opened.reminders.get(new.cluster_id, ())
     return [dataclasses.replace(each, is_known=each.fingerprint in known) for each in reminders]
 
 
 def _reminder_lines(play: Play, new: NewPoint) -> list[str]:
     stored = play.outcome("stored", StoredPoint, new.manager).value
-    reminders = _reminders(play, new, stored.point) if stored else []
+    reminders = _reminders(play, new) if stored else []
     # The sheet is where it was if the line on the password, which names the repository, is unchanged.
     is_routine = bool(reminders) and reminders[-1].is_known
     if stored and stored.sheet_line:
-        reminders.append(Reminder(SHEET, stored.sheet_line, is_routine and is_sheet_line(stored.sheet_line)))
+        reminders.append(Reminder(stored.sheet_line, is_routine and is_sheet_line(stored.sheet_line)))
     if not play.check:
         reminders += copy_reminders(play.outcome("copied", CopiedPoints, new.manager), is_routine=is_routine)
     return reminder_lines(reminders)
@@ -303,7 +303,8 @@ def report(play: Play) -> BackupDataReport:
     summary, stats, copies = BackupDataReport(next_step=LIST_BACKUPS), [], []
     for point in points:
         if point.is_empty:
-            summary.lines.append(f"swarm {point.cluster_id}: no data is selected")
+            line = f"swarm {point.cluster_id}: no data is selected"
+            (summary.failures if point.shared.swarm_require_readiness else summary.lines).append(line)
         else:
             stats.append(_report_point(play, point, summary))
             copied = play.outcome("copied", CopiedPoints, point.manager)
@@ -337,6 +338,8 @@ def _metrics(
     for swarm in stats:
         copied = {copy.name: copy.good for copy in copies if copy.cluster_id == swarm.cluster_id}
         yield data_run_metrics(swarm.cluster_id, swarm.complete, now, copied.items())
+        if swarm.readiness:
+            yield readiness_metrics(swarm.readiness)
         if swarm.complete:
             yield point_metrics(points[swarm.cluster_id], swarm.size, swarm.paused)
 
@@ -382,11 +385,24 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         summary.failures.append(f"{subject}: the recovery point is stored, but: {stored.retention_problem}")
     verdict = "would be INCOMPLETE" if play.check else f"{point.id} is INCOMPLETE"
     summary.failures += [f"{subject}: the recovery point {verdict}. {failure}" for failure in point.failures]
+    if stored.readiness:
+        report_readiness(play, stored.readiness, summary, is_required=new.shared.swarm_require_readiness)
+    # Check mode has no readiness, which otherwise names what matters among these.
+    summary.lines += [f"Skipped {line}" if play.check else detail(f"Skipped {line}") for line in point.skipped]
     identifier = "" if play.check else point.id
     suspect = sum(bool(copy.suspect) for copy in point.copies)
     kept = sum(bool(baseline.kept) for baseline in point.review.data.values()) if point.review else 0
     return PointStats(
-        new.cluster_id, identifier, point.is_complete, len(point.copies), len(point.images), size, paused, suspect, kept
+        new.cluster_id,
+        identifier,
+        point.is_complete,
+        len(point.copies),
+        len(point.images),
+        size,
+        paused,
+        suspect,
+        kept,
+        stored.readiness,
     )
 
 

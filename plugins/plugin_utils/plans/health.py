@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     ApplicationsPlan,
     add_application_check,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import headline, service_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import listed_archives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
@@ -41,6 +42,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volume_lines import volume_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import readiness_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
@@ -172,6 +174,7 @@ def judge_data(play: Play) -> HealthResult:
     holders = {swarm.cluster_id: swarm for swarm in swarms_of({**play.infos, **play.host_infos("volumes")})}
     swarms = [assess_data(play, swarm, holders.get(swarm.cluster_id)) for swarm in result.swarms]
     metrics = [health_metrics(SwarmHealthStats.of(swarm), play.now, swarm.data) for swarm in swarms if result.metrics]
+    metrics += [readiness_metrics(swarm.readiness) for swarm in swarms if result.metrics and swarm.readiness]
     return dataclasses.replace(result, swarms=swarms, worst=_worst(swarms, result.others), metrics=metrics)
 
 
@@ -255,7 +258,7 @@ def report(play: Play) -> HealthResult:
     """Add the printed report, the failures and the statistic to the result of judge()."""
     result = play.required("result", HealthResult)
     fatal = _FATAL[play.options_for(HealthOptions).fail_on]
-    lines = _report_lines(result, fatal, play.members("swarm_managers_group"))
+    lines = _report_lines(result, fatal, play.members("swarm_managers_group"), play.now)
     failures = _failures(result, fatal) + _broken_by_remedy(play)
     swarms = [SwarmHealthStats.of(swarm) for swarm in result.swarms]
     stats = HealthStats(swarms, result.worst, result.others, result.unsettled, lines, failures)
@@ -263,7 +266,7 @@ def report(play: Play) -> HealthResult:
     return dataclasses.replace(result, lines=lines, failures=failures, stats=stats, verdict=verdict)
 
 
-def _report_lines(result: HealthResult, fatal: t.Container[str], managers: t.Container[str]) -> list[str]:
+def _report_lines(result: HealthResult, fatal: t.Container[str], managers: t.Container[str], now: float) -> list[str]:
     lines = []
     for swarm in result.swarms:
         # The summary callback moves the problems to the end, away from the heading of their swarm.
@@ -274,6 +277,9 @@ def _report_lines(result: HealthResult, fatal: t.Container[str], managers: t.Con
             lines.append(with_brief(f"  {swarm.restore_window}", swarm.restore_window))
         if swarm.data:
             lines += volume_lines(swarm.data)
+        if swarm.readiness:
+            answer = headline(swarm.readiness, now)
+            lines += [*service_lines(swarm.readiness, now), with_brief(f"  {answer}", answer)]
         lines += [with_brief(prefixed("  ", line), line + where) for line in _finding_lines(swarm.findings, fatal)]
     lines += [with_severity(f"ERROR {error}", Severity.ERROR) for error in _inventory_errors(result)]
     lines += [_stray_line(other, result.swarms, managers) for other in result.others if not other.problem]

@@ -9,10 +9,17 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, size_text
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_text, moment, moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryEvent, HistoryResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import (
+    OUTCOMES,
+    RETURNS,
+    WILL_NOT_RETURN,
+    Readiness,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import headline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
     Overviews,
     RepositoryOverview,
@@ -120,6 +127,7 @@ def _swarm_card(play: Play, swarm: SwarmHealth) -> Card:
     options, now = play.options_for(ReportOptions), play.now
     events, repositories = _events(play, swarm), _repositories(play, swarm)
     sections = [
+        *([_readiness(swarm.readiness, now)] if swarm.readiness else []),
         _findings(swarm),
         _backups(swarm, repositories, now, options.archives),
         _places(repositories),
@@ -137,7 +145,7 @@ def _swarm_card(play: Play, swarm: SwarmHealth) -> Card:
         sections=[entry for entry in sections if entry.tables or entry.notes],
         zones=managers_by_zone(swarm.members),
         slots=_quorum_slots(swarm),
-        lines=_overview(swarm),
+        lines=_overview(swarm) + ([headline(swarm.readiness, now)] if swarm.readiness else []),
     )
 
 
@@ -185,6 +193,25 @@ def _manager_box(member: NodeHealth) -> ManagerBox:
     if member.availability == "drain":
         status += ", drained"
     return ManagerBox(css_class, member.hostname or member.host or member.node_id, f"{_SIGNS[css_class]} {status}")
+
+
+def _readiness(readiness: Readiness, now: float) -> Section:
+    """List the services, the worst first."""
+    rows: list[Row] = []
+    for service in sorted(readiness.services, key=lambda one: (not one.was_working, -OUTCOMES.index(one.outcome))):
+        outcome = cell(f"{'✓ ' if service.outcome == RETURNS else ''}{service.outcome}")
+        if not service.was_working:
+            outcome = cell("was not running")
+        elif service.alarms:
+            severity = "error" if service.outcome == WILL_NOT_RETURN else "warning"
+            outcome = cell(f"{_SIGNS[severity]} {service.outcome}", severity)
+        age = age_text(now - moment(service.data_time)) if service.data_time else ""
+        tested = f"{service.tested} {service.tested_time[:10]}".strip()
+        gaps = [f"{gap.problem}. {'Accepted' if gap.is_accepted else gap.remedy}." for gap in service.gaps]
+        rows.append([service.name, outcome, age, tested, ", ".join(service.dependencies), " ".join(gaps)])
+    return section(
+        "If all hosts were lost now", ("service", "outcome", "age of data", "last test", "depends on", "gaps"), rows
+    )
 
 
 def _findings(swarm: SwarmHealth) -> Section:

@@ -19,11 +19,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
     DrillResult,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import total_seconds
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
     VerificationRecord,
     Verified,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints, ReadPart
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import report_readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints, ReadPart, RecordedResults
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import verifying
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.trials import VerifySteps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.verifying import (
@@ -33,6 +35,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.ve
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
     MetricsFile,
     VerifiedArchive,
+    readiness_metrics,
     verification_metrics,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
@@ -89,6 +92,7 @@ class VerifyStats:
     good: bool
     archives: list[ArchiveStats]
     data: list[CopyVerdict] = dataclasses.field(default_factory=list)
+    readiness: list[Readiness] = dataclasses.field(default_factory=list)  #: of each swarm whose data was verified
 
     @classmethod
     def of(cls, archives: list[ArchiveStats]) -> VerifyStats:
@@ -104,6 +108,12 @@ class VerifyPlan(Plan):
 @dataclasses.dataclass(kw_only=True)
 class KeysPlan(Plan):
     escrow_cluster_id: str  #: the swarm whose escrowed keys are tried, or `any`
+
+
+@dataclasses.dataclass(kw_only=True)
+class RecordsPlan(Plan):
+    records: list[VerificationRecord]
+    cluster_ids: list[str]
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -175,8 +185,26 @@ def host_keys(play: Play) -> KeysPlan:
     return KeysPlan(escrow_cluster_id=manifest.cluster.id if manifest else "any")
 
 
+@PLANNER.phase(required=["__verify_backup_points", "__verify_backup_found", "__verify_backup_tried"])
+def records(play: Play) -> RecordsPlan:
+    """Collect the results for the repository. They decide what a restore would take, and so the readiness."""
+    chosen = play.required("points", ChosenPoints)
+    points = PointVerification(play, chosen)
+    archives = _archive_entries(play, points, play.options_for(VerifyBackupOptions).level)
+    return RecordsPlan(
+        records=verifying.records_of(points.verdicts(), play.now, archives),
+        cluster_ids=[swarm.point.cluster_id for swarm in chosen.chosen],
+    )
+
+
 @PLANNER.phase(
-    required=["__verify_backup_points", "__verify_backup_found", "__verify_backup_tried", "__verify_backup_part"]
+    required=[
+        "__verify_backup_points",
+        "__verify_backup_found",
+        "__verify_backup_tried",
+        "__verify_backup_part",
+        "__verify_backup_recorded",
+    ]
 )
 def report(play: Play) -> VerifyReport:
     """Report which archives are good, and what each test restore produced."""
@@ -201,7 +229,26 @@ def report(play: Play) -> VerifyReport:
     if points is None:
         return summary
     _add_part(summary, play.outcome("part", ReadPart), check=play.check)
-    return _with_data(summary, stats, points, list(_archive_entries(play, points, level)), play.now)
+    summary = _with_data(play, summary, points)
+    readiness = _add_readiness(play, summary)
+    summary.good = not summary.failures
+    summary.stats = VerifyStats(summary.good, stats.archives, summary.data, readiness)
+    return summary
+
+
+def _add_readiness(play: Play, summary: VerifyReport) -> list[Readiness]:
+    recorded = play.outcome("recorded", RecordedResults)
+    if recorded.value is None:
+        summary.failures += [f"{recorded.cause}."] if recorded.cause else []
+        return []
+    site = play.shared
+    swarms = [readiness.accepting(site.swarm_accepted_findings) for readiness in recorded.value.readiness]
+    for readiness in swarms:
+        summary.verdict += [f"swarm {readiness.cluster_id}:"] if len(swarms) > 1 else []
+        report_readiness(play, readiness, summary, is_required=site.swarm_require_readiness)
+    if site.swarm_metrics_directory and not site.swarm_data_use_copy:
+        summary.metrics += map(readiness_metrics, swarms)
+    return swarms
 
 
 def _archive_entries(play: Play, points: PointVerification, level: str) -> t.Iterator[tuple[str, Verified]]:
@@ -235,13 +282,7 @@ def _add_part(summary: Plan, outcome: Outcome[ReadPart], *, check: bool) -> None
         summary.lines.append(_caveat(read.warning))
 
 
-def _with_data(
-    summary: VerifyReport,
-    stats: VerifyStats,
-    points: PointVerification,
-    archives: list[tuple[str, Verified]],
-    now: float,
-) -> VerifyReport:
+def _with_data(play: Play, summary: VerifyReport, points: PointVerification) -> VerifyReport:
     verdicts = points.verdicts()
     failures = [*summary.failures, *points.problems, *(str(each) for each in verdicts if each.problem)]
     caveats = [_caveat(caveat) for caveat in points.caveats]
@@ -257,10 +298,8 @@ def _with_data(
         ],
         verdict=[*summary.verdict, verifying.headline(verdicts)],
         failures=failures,
-        stats=VerifyStats(not failures, stats.archives, verdicts),
-        good=not failures,
         data=verdicts,
-        records=verifying.records_of(verdicts, now, archives),
+        records=records(play).records,
     )
 
 

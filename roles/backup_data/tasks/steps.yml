@@ -116,6 +116,7 @@
     step: copy
     manifest: "{{ __backup_data_manifests.steps[inventory_hostname] }}"
     sheet: "{{ __backup_data_manifests.sheets[inventory_hostname] | default(omit) }}"
+    readiness: "{{ __backup_data_stored.readiness | default(omit, true) }}"
     swarms: "{{ __backup_data_plan.managers | map('extract', hostvars, ['__backup_data_info', 'cluster']) | list }}"
   register: __backup_data_copied
   throttle: 1

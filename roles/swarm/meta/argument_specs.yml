@@ -279,6 +279,15 @@ argument_specs:
         type: list
         elements: str
         default: []
+      swarm_require_readiness:
+        description:
+          - Fail P(quorate.swarm.backup_data#role), P(quorate.swarm.verify_backup#role) and P(quorate.swarm.health#role)
+            if a working service would not return with its newest data after the loss of all hosts. By default such a
+            gap is a warning. The backup is stored in either case.
+          - V(recovery_gap:NAME) in C(swarm_accepted_findings) accepts the gaps of a service, a volume or a path.
+        type: bool
+        default: false
+        version_added: 1.3.0
       swarm_data_bind_mounts:
         description: Also back up the writable bind mounts of the selected services.
         type: bool

@@ -57,19 +57,30 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when: lookup('quorate.swarm.setting', 'verify_backup_read_parts') | int != 0
 
+- name: Collect the results of the data
+  quorate.swarm.swarm_plan:
+    operation: verify_backup
+    phase: records
+  register: __verify_backup_records
+  run_once: true
+  when: __verify_backup_points.chosen is defined
+
+- name: Record the results in the repository
+  quorate.swarm.swarm_recovery_point:
+    step: record
+    records: "{{ __verify_backup_records.records }}"
+    cluster_ids: "{{ __verify_backup_records.cluster_ids }}"
+  register: __verify_backup_recorded
+  run_once: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: __verify_backup_points.chosen is defined
+
 - name: Report which archives are good
   quorate.swarm.swarm_plan:
     operation: verify_backup
     phase: report
   register: verify_backup_result
   run_once: true
-
-- name: Record the results in the repository
-  quorate.swarm.swarm_recovery_point:
-    step: record
-    records: "{{ verify_backup_result.records }}"
-  run_once: true
-  when: verify_backup_result.records | length > 0
 
 - name: Write the metrics
   ansible.builtin.include_role:

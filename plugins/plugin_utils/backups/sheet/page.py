@@ -24,6 +24,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.invent
     key_text,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.site import Secret, Site
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import gap_text, headline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -32,9 +34,9 @@ _WIDTH = 110
 _UNLOCK_KEY = "the_unlock_key"
 
 
-def recovery_sheet(facts: Json | None, settings: Settings) -> str:
+def recovery_sheet(facts: Json | None, settings: Settings, readiness: Readiness | None = None) -> str:
     """The sheet for the SwarmFacts in the option of a task; empty without them."""
-    return _SheetPage(decode(SwarmFacts, facts, "sheet"), Site.of(settings)).text() if facts else ""
+    return _SheetPage(decode(SwarmFacts, facts, "sheet"), Site.of(settings)).text(readiness) if facts else ""
 
 
 def _comment(text: str, indent: str = "# ") -> list[str]:
@@ -48,6 +50,13 @@ def _comment(text: str, indent: str = "# ") -> list[str]:
     )
 
 
+def _readiness_part(readiness: Readiness) -> t.Iterator[str]:
+    yield from _comment(f"At the last backup: {headline(readiness, None)}.")
+    for service in readiness.working:
+        for gap in service.gaps:
+            yield from _comment(f"- {gap_text(service, gap)}.", "#    ")
+
+
 class _SheetPage:
     def __init__(self, facts: SwarmFacts, site: Site) -> None:
         self._facts, self._site = facts, site
@@ -59,9 +68,11 @@ class _SheetPage:
             self._secrets.insert(0, Secret(_UNLOCK_KEY, origin))
         self._has_vault = any(secret.is_variable for secret in self._secrets)
 
-    def text(self) -> str:
+    def text(self, readiness: Readiness | None) -> str:
         """The text of the sheet. It has no date, so that it changes only when it should be printed again."""
-        parts = (self._head(), self._secrets_part(), self._inventory(), self._commands())
+        parts = [self._head(), self._secrets_part(), self._inventory(), self._commands()]
+        if readiness:
+            parts.append(_readiness_part(readiness))
         text = "\n\n".join("\n".join(map(printable, lines)) for lines in parts)
         return re.sub("[\u2028\u2029]", " ", text) + "\n"  # line breaks for YAML
 

@@ -10,6 +10,8 @@ import os
 import re
 import typing as t
 
+from ansible.errors import AnsibleError
+
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
@@ -72,6 +74,15 @@ def main_repository(settings: Settings) -> Repository:
         remedy = "Set it to a dictionary with repository, such as s3:HOST/BUCKET, and password"
         raise Refused(f"use {MAIN}", "it is not set", remedy)
     return Repository.parse(settings.get(MAIN))
+
+
+def other_repositories(settings: Settings, used: Repository) -> list[Repository]:
+    """The valid entries of swarm_data_copies, apart from the one in use. None if they are in a vault that is not open."""
+    try:
+        parsed = [entry.parsed for entry in copies_of(settings.get(COPIES), used)]
+    except (AnsibleError, SwarmError):
+        return []
+    return [repository for repository in parsed if isinstance(repository, Repository)]
 
 
 def repository_in_use(settings: Settings) -> Repository:

@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.coverage import with_coverage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_needs import needs_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import Suspects
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     BindSource,
@@ -135,6 +136,7 @@ class NewPoint:
                 name: service.facts.revision for name, service in self._swarm.services.items() if service.mounts
             },
             bind_sources=list(dict.fromkeys(self._bind_sources())),
+            needs=needs_of(self.selection, self.comparison),
             added=sum(result.added for result in self.results.values()),
             declarations=Declarations(
                 self.shared.swarm_disposable_volumes,

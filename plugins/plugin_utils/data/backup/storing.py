@@ -18,7 +18,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_st
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, Point, Review
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint, format_points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import (
+    ListedPoint,
+    format_points,
+    newest_first,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.reading import read_readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.pruning import SoundPoints, apply_retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
     OpenedRepository,
@@ -70,12 +76,19 @@ def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint], problems: list[
 
 
 def store(
-    catalog: Catalog, point: Point, archive: Path | None, staging: Path, *, sheet: str = "", takes_all: bool = False
+    catalog: Catalog,
+    point: Point,
+    archive: Path | None,
+    staging: Path,
+    *,
+    sheet_of: t.Callable[[Readiness], str] | None = None,
+    takes_all: bool = False,
 ) -> StoredPoint:
     """Write the manifest after all snapshots, and apply retention. `staging` is an empty, temporary directory.
 
     The stored point has full snapshot IDs, and a failure for each snapshot that is missing or damaged. With `takes_all`, retention
-    applies to the points of all series. Raises SwarmError.
+    applies to the points of all series. Given `sheet_of`, which writes the recovery sheet, the result has the readiness.
+    Raises SwarmError.
     """
     listing = catalog.read_listing(point.cluster_id)
     damage, doubt = _damage(catalog)
@@ -84,26 +97,35 @@ def store(
     point = dataclasses.replace(point, failures=[*point.failures, *damage.failures_of(point)])
     point = _without_removed_copies(listing, _without_removed_data(catalog, listing, point))
     unnamed = set(listing.snapshots.data.get(point.id, ())) - point.snapshots
+    readiness = None
+    sheet = ""
+    if sheet_of:
+        judgement = Judgement(point.review or Review(), damage.by_point(point.cluster_id))
+        readiness = read_readiness(
+            catalog, newest_first([catalog.preview(point), *listing.points]), judgement=judgement
+        )
+        sheet = sheet_of(readiness)
     new = catalog.write(point, archive, staging, sheet, len(unnamed))
     sheet_line = place_sheet(catalog.repository, point.cluster_id, sheet) if sheet else ""
+    stored = StoredPoint(point, [], retention_lines=lines, sheet_line=sheet_line, readiness=readiness)
     if damage:
-        return StoredPoint(
-            point, [], retention_lines=lines, sheet_line=sheet_line, damage=damage.describe(catalog.repository)
-        )
+        return dataclasses.replace(stored, damage=damage.describe(catalog.repository))
     if doubt and not listing.unreadable:  # unreadable snapshots fail the retention below
-        return StoredPoint(point, [], doubt, True, lines, sheet_line)
+        return dataclasses.replace(stored, retention_problem=doubt, is_retention_postponed=True)
     if not doubt and any(each.run == point.id for each in listing.notes.unfinished):
         with contextlib.suppress(SwarmError):  # locked or append-only, which costs at most ten minutes of the upload
             catalog.index_uploads()
     if undo := listing.notes.undo_ids([point.cluster_id]):
-        lines.append(
+        stored.retention_lines.append(
             f"Kept the data from before the restores in place {', '.join(undo)}. quorate.swarm.remove_points removes it"
         )
     try:
         pruned = apply_retention(catalog, listing, point, new, Judgement(point.review or Review()), takes_all=takes_all)
     except SwarmError as error:
-        return StoredPoint(point, [], str(error), isinstance(error, RepositoryInUse), lines, sheet_line)
-    return StoredPoint(point, pruned.removed, retention_lines=[*lines, *pruned.lines], sheet_line=sheet_line)
+        return dataclasses.replace(
+            stored, retention_problem=str(error), is_retention_postponed=isinstance(error, RepositoryInUse)
+        )
+    return dataclasses.replace(stored, removed=pruned.removed, retention_lines=[*stored.retention_lines, *pruned.lines])
 
 
 def _damage(catalog: Catalog) -> tuple[RepositoryDamage, str]:

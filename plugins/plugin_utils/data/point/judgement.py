@@ -24,6 +24,7 @@ _STOPPED = -1
 IN_TRANSIT = Doubt(Flaw.IN_TRANSIT, "a restore or a move of its data was unfinished")
 SUBSTITUTE = Doubt(Flaw.SUBSTITUTE, "its task got it in place of the data that it had before")
 STAND_IN = Doubt(Flaw.STAND_IN, "it has the files of a crashed service instead of a dump")
+FAILED = Doubt(Flaw.FAILED, "it failed verification")
 _COMPANION = Doubt(Flaw.COMPANION, "it belongs together with data that is missing or suspect there")
 
 
@@ -53,7 +54,7 @@ class Judgement:
         doubt = Doubt(copy.flaw, copy.suspect) if copy.flaw else standing.doubts.get(point.id)
         if doubt and doubt.flaw is not Flaw.SHRUNK:
             return doubt
-        return Doubt(Flaw.FAILED, "it failed verification") if point.id in standing.failed else None
+        return FAILED if point.id in standing.failed else None
 
     def is_damaged(self, point_id: str, snapshot: str) -> bool:
         """Whether the snapshot of a copy or an image is known not to restore."""

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import StoredData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Revision
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs import Needs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 VERSION = 2
@@ -308,6 +309,7 @@ class Point:
     revisions: dict[str, Revision] = dataclasses.field(default_factory=dict)
     #: Of every service, by name; empty before release 1.3.0.
     image_origins: dict[str, ImageOrigin] = dataclasses.field(default_factory=dict)
+    needs: Needs | None = None  #: None before release 1.3.0
 
     @classmethod
     def parse(cls, text: bytes, name: str) -> Point:

@@ -12,7 +12,7 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_text, moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import copied_together
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, Review, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import format_points
@@ -137,8 +137,4 @@ def _version(play: Play, copy: Copy, identifier: str) -> str:
 
 
 def _age(play: Play, identifier: str) -> str:
-    seconds = max(0, play.now - moment(created_of(identifier)))
-    for unit, length in (("days", 86400), ("hours", 3600), ("minutes", 60)):
-        if seconds >= 2 * length:
-            return f"{int(seconds // length)} {unit} old"
-    return "less than 2 minutes old"
+    return f"{age_text(play.now - moment(created_of(identifier)))} old"

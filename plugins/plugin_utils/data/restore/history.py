@@ -14,9 +14,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.ranking import JudgedPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import ARCHIVE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.composition import (
     Composition,
     CompositionScope,
@@ -48,11 +50,18 @@ class Wanted:
 class PointHistory:
     """The recovery points of one swarm, up to a chosen one. Methods raise SwarmError."""
 
-    def __init__(self, catalog: Catalog, chosen: ListedPoint, listed: t.Iterable[ListedPoint], wanted: Wanted) -> None:
+    def __init__(
+        self,
+        catalog: Catalog,
+        chosen: ListedPoint,
+        listed: t.Iterable[ListedPoint],
+        wanted: Wanted,
+        judgement: Judgement | None = None,
+    ) -> None:
         self._catalog, self._wanted, self._is_exact = catalog, wanted, points.is_id(wanted.point)
         self._listed = [each for each in listed if each.cluster_id == chosen.cluster_id]
         self._candidates = [chosen, *(each for each in self._listed if each.id < chosen.id and not self._is_exact)]
-        self._judgement = read_judgement(catalog, self._listed)
+        self._judgement = judgement or read_judgement(catalog, self._listed)
         self._read: dict[ListedPoint, JudgedPoint] = {}
         self._errors: dict[ListedPoint, SwarmError] = {}
 
@@ -62,6 +71,16 @@ class PointHistory:
         An ID means just that point. `latest` and a time mean the newest usable copy of everything.
         """
         return self._chosen(None)
+
+    def best_for_swarm(self) -> ChosenPoint:
+        """What best_with_archive() would choose, without reading the archive. The point has none unless one is good."""
+        failed = self._judgement.review.of(ARCHIVE).failed
+        for listed in self._candidates:
+            judged = None if listed.id in failed else self._readable(listed)
+            if judged and judged.point.archive:
+                return self._chosen(judged.point)
+        chosen = self.best()
+        return dataclasses.replace(chosen, point=dataclasses.replace(chosen.point, archive=None))
 
     def best_with_archive(self, directory: Path, failed: t.Container[str] = ()) -> ChosenPoint:
         """Like best(), and write the newest good archive into a directory.
@@ -106,6 +125,7 @@ class PointHistory:
             self._listed,
             archive_point=older.id if older else "",
             is_exact=self._is_exact,
+            unarchived_services=_services_since(older, base.point) if older else [],
             passed_over=composition.passed_over,
             problems=[
                 f"Recovery point {each.id} cannot be read. {_without_remedy(error)}"
@@ -188,6 +208,10 @@ def read_chosen(
     with contextlib.suppress(SwarmError):  # the record stops no restore
         failed = VerificationStore(catalog.repository, catalog.last_listing).read(chosen.cluster_id).failed_archives
     return history.best_with_archive(archive_directory, failed)
+
+
+def _services_since(older: Point, newer: Point) -> list[str]:
+    return sorted(newer.needs.services.keys() - older.needs.services.keys()) if older.needs and newer.needs else []
 
 
 def _without_remedy(error: SwarmError) -> str:

@@ -23,6 +23,7 @@ _OF_SWARM = (
     "swarm_data_images",
     "swarm_data_services",
     "swarm_disposable_volumes",
+    "swarm_require_readiness",
     "swarm_shared_volumes",
 )
 

@@ -196,6 +196,13 @@ class Catalog:
             self._manifests[listed.snapshot] = Point.parse(text, listed.id)
         return self._manifests[listed.snapshot]
 
+    def preview(self, point: Point) -> ListedPoint:
+        """Let read() return a point that is about to be written."""
+        self._manifests[point.id] = point
+        return ListedPoint(
+            point.id, point.cluster_id, point.is_complete, point.id, contents=digest_of(contents_of(point))
+        )
+
     def extract_archive(self, listed: ListedPoint, archive: PointArchive, target: Path) -> Path:
         """Write the raft archive of a point into a directory, and return its path."""
         path = target / os.path.basename(archive.name)

@@ -25,10 +25,12 @@ _FILE = "verification.json"
 class VerificationStore:
     """The verification records of a repository. Every method raises SwarmError."""
 
-    def __init__(self, repository: Repository, listing: list[dict[str, t.Any]] | None = None) -> None:
+    def __init__(
+        self, repository: Repository, listing: list[dict[str, t.Any]] | None = None, timeout: int = OPEN_TIMEOUT
+    ) -> None:
         """`listing` has the snapshots of `points`, if the caller has just listed them."""
         self._listing = listing
-        self._restic = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT)
+        self._restic = repository.restic(POINTS).with_timeout(timeout)
 
     @functools.cached_property
     def _snapshots(self) -> list[dict[str, t.Any]]:

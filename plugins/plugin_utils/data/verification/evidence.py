@@ -11,11 +11,17 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
+    VerificationRecord,
+    Verified,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.forecast import forecast
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.reading import read_readiness, with_passes_in
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.history import PointHistory, Wanted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
     BackupStatus,
@@ -107,7 +113,34 @@ def record(catalog: Catalog, records: t.Sequence[VerificationRecord], *, check_m
     return RecordedResults(problems, changed=len(problems) < len(records))
 
 
-def status(catalog: Catalog, cluster_ids: t.Sequence[str]) -> BackupStatus:
+def readiness_after(
+    catalog: Catalog,
+    cluster_ids: t.Iterable[str],
+    records: t.Iterable[VerificationRecord],
+    others: t.Sequence[Repository],
+) -> t.Iterator[Readiness]:
+    """The readiness of each swarm after a verification with these results, whether or not they could be recorded."""
+    results = {entry.cluster_id: entry.volumes for entry in records}
+    for cluster_id in cluster_ids:
+        try:
+            own = [point for point in catalog.listed() if point.cluster_id == cluster_id]
+            points.choose(own, "latest", [cluster_id])
+        except SwarmError as error:
+            yield Readiness(cluster_id, problem=str(error))
+            continue
+        new = results.get(cluster_id, [])
+        yield read_readiness(catalog, own, just_verified=new).with_tests(
+            [*all_verified(catalog, cluster_id, others), *new]
+        )
+
+
+def all_verified(catalog: Catalog, cluster_id: str, others: t.Iterable[Repository]) -> list[Verified]:
+    """The verifications of a swarm as of the catalog's last listing, and those that have passed in other repositories."""
+    own, dummy = _verified(VerificationStore(catalog.repository, catalog.last_listing), cluster_id)
+    return with_passes_in(others, cluster_id, own.volumes)
+
+
+def status(catalog: Catalog, cluster_ids: t.Sequence[str], others: t.Sequence[Repository] = ()) -> BackupStatus:
     """Read the newest points and the verification record of each swarm. Raises SwarmError."""
     repository = catalog.repository
     if repository.is_directory and repository.initialize and _is_missing(Path(repository.address(POINTS))):
@@ -119,8 +152,9 @@ def status(catalog: Catalog, cluster_ids: t.Sequence[str]) -> BackupStatus:
         swarms, damage = {}, DamageCheck(repository).recorded().describe(repository)
         for cluster_id, (verified, problem) in zip(cluster_ids, records):
             own = [each for each in listed if each.cluster_id == cluster_id]
+            everywhere = VerificationRecord(cluster_id, with_passes_in(others, cluster_id, verified.volumes))
             swarms[cluster_id] = dataclasses.replace(
-                _backups(catalog, own, verified), record_problem=problem, damage=damage
+                _backups(catalog, own, everywhere), record_problem=problem, damage=damage
             )
     return BackupStatus(swarms)
 
@@ -138,11 +172,13 @@ def _backups(catalog: Catalog, listed: t.Sequence[ListedPoint], verified: Verifi
     if not listed:
         return SwarmBackups([], verified.volumes)
     try:
-        newest, chosen = catalog.read(listed[0]), PointHistory(catalog, listed[0], listed, Wanted()).best()
+        newest = catalog.read(listed[0])
+        history = PointHistory(catalog, listed[0], listed, Wanted())
         complete = [each for each in listed if each.is_complete and not newest.is_complete]
         unfailed = (each for each in listed if each.id not in verified.failed_archives)
         return SwarmBackups(
-            points=[chosen.point, *map(catalog.read, complete[:1])],
+            readiness=forecast(history.best_for_swarm()).with_tests(verified.volumes),
+            points=[history.best().point, *map(catalog.read, complete[:1])],
             verified=verified.volumes,
             incomplete=[each.id for each in listed if not each.is_complete],
             newest=newest,

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import abrid
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import MissingData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RECOVERY_GAP, Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
@@ -30,6 +31,16 @@ def check_repository(data: DataHealth) -> Findings:
     if data.newest_failures:
         what = f"the newest recovery point, {data.newest_point}, is incomplete: {abridged(data.newest_failures, separator=' ')}"
         yield Finding("recovery_point_incomplete", "warning", what.rstrip("."), remedy=f"Correct that. {_BACK_UP}")
+
+
+def check_readiness(readiness: Readiness, *, is_required: bool) -> Findings:
+    if readiness.problem and is_required:
+        what = f"it is not known which services would return: {readiness.problem.rstrip('.')}"
+        yield Finding(RECOVERY_GAP, "error", what, remedy=_BACK_UP)
+    for service in readiness.services:
+        for gap in service.alarms:
+            what = f"after the loss of all hosts, the service {service.outcome}: {gap.problem}"
+            yield Finding(RECOVERY_GAP, "error" if is_required else "warning", what, service.name, remedy=gap.remedy)
 
 
 def _unaccepted(kind: str, volumes: t.Iterable[VolumeHealth], accepted: AcceptedFindings) -> t.Iterator[VolumeHealth]:

@@ -45,6 +45,7 @@ class SwarmOptions:
     swarm_data_use_copy: str = ""
     swarm_secrets_kept_in: t.Any = ""
     swarm_data_select: list[str] = dataclasses.field(default_factory=list)
+    swarm_require_readiness: bool = False
     swarm_data_bind_mounts: bool = False
     swarm_data_exclude: list[str] = dataclasses.field(default_factory=list)
     swarm_data_images: list[str] = dataclasses.field(default_factory=list)

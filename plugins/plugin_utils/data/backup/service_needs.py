@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Derive from a swarm what its services need, whether or not the backup stores it. Pure."""
+
+from __future__ import annotations
+
+import collections
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Use
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs import (
+    HIDDEN,
+    DataNeed,
+    Needs,
+    ServiceNeeds,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
+
+
+def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
+    swarm = selection.swarm
+    found = {name: ServiceNeeds(_is_working(service)) for name, service in swarm.services.items()}
+    by_mount = collections.defaultdict(list)
+    for item in swarm.items:
+        for use in comparison.uses_of(item):
+            by_mount[use.service, use.target].append((item, use))
+    for name, service in swarm.services.items():
+        for mount in service.mounts:
+            _add_mount(found[name], selection, service, mount, by_mount[name, mount["Target"]])
+    for lost in comparison.lost:
+        need = DataNeed("", lost.data.kind, lost.data.source, lost.mount["Source"], list(lost.slots))
+        found[lost.service.name].data.append(need)
+    for hidden in selection.hidden_volumes:
+        reason = f"it hides {size_text(hidden.size)} from the mount around it, and each new task starts without them"
+        remedy = f"Copy its content into a named volume, and mount that at {hidden.target}"
+        found[hidden.service].data.append(DataNeed(hidden.node_id, HIDDEN, hidden.target, reason=reason, remedy=remedy))
+    return Needs(found)
+
+
+def _is_working(service: Service) -> bool:
+    """A service that lacks only some of its tasks is working, and so is a job between two runs."""
+    facts = service.facts
+    running = sum(bool(replica.task) for replica in facts.replicas)
+    if facts.has_just_crashed and running < 2:
+        return False
+    return bool(running) or facts.activity in (Activity.RUNNING, Activity.RESTING)
+
+
+def _add_mount(
+    needs: ServiceNeeds,
+    selection: DataSelection,
+    service: Service,
+    mount: Json,
+    places: t.Sequence[tuple[DataItem, Use]],
+) -> None:
+    swarm = selection.swarm
+    is_path = mount["Type"] == "bind"
+    if storage.is_anonymous(mount) or storage.driver_of(mount)[1].get("type") == "tmpfs":
+        return
+    if not places and is_path and not swarm.is_system_path(mount["Source"]):
+        needs.dependencies.append(f"host path {service.source_of(mount)}")  # no task shows which host has it
+    in_use = [(item, use) for item, use in places if use.slots]
+    for item, use in in_use or places:
+        if service.is_global and item.node.state == "down":
+            continue
+        if _is_external(selection, service, mount, item):
+            needs.dependencies.append(f"the storage of {item.data}")
+            continue
+        reason = selection.why_skipped(item)
+        must_exist = bool(storage.bound_path(storage.driver_of(mount)[1]))
+        if is_path:
+            must_exist = not (mount.get("BindOptions") or {}).get("CreateMountpoint") or use.read_only
+        if reason and item.is_expendable and not must_exist:
+            continue
+        reason, remedy = _explained(item, reason)
+        data = item.data
+        needs.data.append(
+            DataNeed(item.node.id, data.kind, data.source, use.template, use.slots, item.path, reason, remedy)
+        )
+
+
+def _is_external(selection: DataSelection, service: Service, mount: Json, item: DataItem) -> bool:
+    """Whether the data is found or declared to be outside its node."""
+    workloads = selection.swarm.workloads
+    writable = {**mount, "Source": item.data.source, "ReadOnly": False}
+    spec = {"Name": service.name, "TaskTemplate": {"ContainerSpec": {"Mounts": [writable]}}}
+    policy = storage.Policy(shared=workloads.policy.shared)
+    return item.is_network or not storage.local_data(spec, policy, shared=workloads.shared.get(item.node.id, ()))
+
+
+def _explained(item: DataItem, reason: str) -> tuple[str, str]:
+    """The reason for leaving an item out, and the setting that includes it."""
+    if not reason:
+        return "", ""
+    if item.obstacle:
+        return reason, "Move the data to a named local volume"
+    remedy = f"Add {item.data.selector} to swarm_data_select"
+    if item.is_expendable and item.writers:
+        return "it is disposable, but the path must exist", remedy
+    if item.data.kind == "volume":
+        remedy += f", or {item.data.source} to swarm_disposable_volumes"
+    return reason.partition(". ")[0], remedy

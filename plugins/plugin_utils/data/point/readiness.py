@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The readiness of a swarm, as results and statistics have it. Field names are public."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
+
+#: The ID of a gap as a finding, and in swarm_accepted_findings.
+RECOVERY_GAP = "recovery_gap"
+RETURNS = "returns"
+RETURNS_OLDER = "returns with older data"
+WILL_NOT_RETURN = "will not return"
+OUTCOMES = (RETURNS, RETURNS_OLDER, WILL_NOT_RETURN)
+#: How far data was tested, weakest first.
+_TESTS = ("failed", "untested", "read, not restored", "restored, not checked", "checked")
+
+
+@dataclasses.dataclass(frozen=True)
+class RecoveryGap:
+    subject: str  #: the name of a volume, a path, `image`, or `archive`
+    problem: str
+    remedy: str
+    is_fatal: bool = True  #: False if the service only gets older data
+    is_accepted: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class ServiceReadiness:
+    name: str
+    outcome: str  #: one of OUTCOMES
+    was_working: bool
+    gaps: list[RecoveryGap] = dataclasses.field(default_factory=list)
+    dependencies: list[str] = dataclasses.field(default_factory=list)
+    data: list[str] = dataclasses.field(default_factory=list)  #: the copies that it gets
+    data_time: str = ""  #: when the oldest of them was made
+    tested: str = ""  #: the weakest among the last verifications of its data; empty without data
+    tested_time: str = ""  #: the oldest of those verifications
+
+    @property
+    def alarms(self) -> list[RecoveryGap]:
+        return [gap for gap in self.gaps if self.was_working and not gap.is_accepted]
+
+
+@dataclasses.dataclass(frozen=True)
+class Readiness:
+    """What a restore of `latest` would bring back on blank hosts."""
+
+    cluster_id: str
+    recovery_point: str = ""
+    services: list[ServiceReadiness] = dataclasses.field(default_factory=list)
+    problem: str = ""  #: why that is unknown
+
+    @property
+    def working(self) -> list[ServiceReadiness]:
+        return [service for service in self.services if service.was_working]
+
+    @property
+    def returning(self) -> list[ServiceReadiness]:
+        return [service for service in self.working if service.outcome != WILL_NOT_RETURN]
+
+    @property
+    def oldest_data(self) -> str:
+        return min((service.data_time for service in self.returning if service.data_time), default="")
+
+    @property
+    def dependencies(self) -> list[str]:
+        return sorted({name for service in self.working for name in service.dependencies})
+
+    def accepting(self, entries: t.Iterable[str]) -> Readiness:
+        """Mark the gaps that entries of swarm_accepted_findings name, by their service or their subject."""
+        accepted = AcceptedFindings(entries)
+        services = []
+        for service in self.services:
+            gaps = []
+            for gap in service.gaps:
+                is_named = any(accepted.covers(RECOVERY_GAP, name) for name in (service.name, gap.subject))
+                gaps.append(dataclasses.replace(gap, is_accepted=gap.is_accepted or is_named))
+            services.append(dataclasses.replace(service, gaps=gaps))
+        return dataclasses.replace(self, services=services)
+
+    def with_tests(self, verified: t.Iterable[Verified]) -> Readiness:
+        """Add how far the newest tested copy of each service's data was tested."""
+        in_order = sorted(verified, key=lambda entry: (entry.point, entry.time))
+        last = {f"{entry.data} of {entry.hostname}": entry for entry in in_order}
+        services = []
+        for service in self.services:
+            entries = [last.get(name) for name in service.data]
+            tested = min(map(_test_of, entries), key=_TESTS.index, default="")
+            time = min((entry.time if entry else "" for entry in entries), default="")
+            services.append(dataclasses.replace(service, tested=tested, tested_time=time))
+        return dataclasses.replace(self, services=services)
+
+
+def _test_of(entry: Verified | None) -> str:
+    if entry is None:
+        return "untested"
+    if entry.result != "restored":
+        return entry.result
+    return "read, not restored" if entry.is_only_read else "restored, not checked"

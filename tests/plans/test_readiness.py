@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""backup_data, health and the sheet give one answer, and a gap fails a run only on request."""
+
+from __future__ import annotations
+
+import pytest
+from cases import RED, snapshots, swarm_with_data
+from interpreter import Run
+from test_plans import Site
+
+
+@pytest.mark.parametrize(
+    ("settings", "is_failure"),
+    [
+        ({}, False),
+        ({"swarm_require_readiness": True}, True),
+        ({"swarm_require_readiness": True, "swarm_accepted_findings": ["recovery_gap:queue"]}, False),
+    ],
+)
+def test_a_service_whose_volume_is_left_out(tmp_path, settings, is_failure):
+    site = Site(tmp_path, None)
+    options = {**swarm_with_data(site), **settings}
+    site.world.swarms[RED]["applications"]["queue"]["labels"] = {}
+    backup = Run(site.world, "backup_data", options)
+    health = Run(site.world, "health", options)
+    (stats,) = backup.answers["quorate_backup_data"]["swarms"]
+    lost = [service["name"] for service in stats["readiness"]["services"] if service["outcome"] != "returns"]
+    assert lost == ["queue"]
+    assert stats["complete"] and snapshots(site, "points")
+    assert (bool(backup.failures), bool(health.failures)) == (is_failure, is_failure)
+    assert health.answers["quorate_health"]["swarms"][0]["readiness"] == stats["readiness"]
+    (sheet,) = site.controller.rglob("RECOVERY-*")
+    assert "queue will not return" in sheet.read_text()

@@ -1,0 +1,167 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which services would return, after histories of backups."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
+    VerificationRecord,
+    Verified,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.forecast import forecast
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence
+from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import CREATED, app, copy_of, mount, point_of, use
+
+RETURNS = ("returns", [])
+NFS = {"DriverConfig": {"Name": "local", "Options": {"type": "nfs", "device": ":/export"}}}
+
+
+@pytest.fixture
+def swarm(tmp_path):
+    made = History(tmp_path)
+    made.sheet_of = lambda readiness: ""
+    made.run("wiki", "m1")
+    made.run("db", "w1")
+    return made
+
+
+def answers(readiness):
+    return {one.name: (one.outcome, [gap.subject for gap in one.alarms]) for one in readiness.services}
+
+
+def night(swarm, *select, **options):
+    """The answer of a backup, which must be that of health too."""
+    readiness = swarm.back_up(*select, **options).readiness
+    assert readiness.with_tests([]) == evidence.status(swarm.catalog(), ["blue"]).swarms["blue"].readiness
+    return answers(readiness)
+
+
+def verify(swarm, point, result, *, is_recorded=True, subject=("id-w1", "w1", "volume", "db")):
+    records = [VerificationRecord("blue", [Verified(*subject, CREATED, point, result)])]
+    evidence.record(swarm.catalog(), records, check_mode=not is_recorded)
+    (readiness,) = evidence.readiness_after(swarm.catalog(), ["blue"], records, [])
+    return readiness
+
+
+def test_a_failed_copy_is_fatal_only_without_an_older_one(swarm):
+    assert night(swarm, fails=["db"]) == {"wiki": RETURNS, "db": ("will not return", ["db"])}
+    assert night(swarm) == {"wiki": RETURNS, "db": RETURNS}
+    assert night(swarm, fails=["db"]) == {"wiki": RETURNS, "db": ("returns with older data", ["db"])}
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ({}, ("will not return", ["db"])),
+        ({"swarm_disposable_volumes": ["db"]}, RETURNS),
+        ({"swarm_shared_volumes": ["db:db"]}, RETURNS),
+        ({"swarm_accepted_findings": ["recovery_gap:d*"]}, ("will not return", [])),
+        ({"swarm_accepted_findings": ["recovery_gap:wiki", "node_down"]}, ("will not return", ["db"])),
+    ],
+)
+def test_an_unselected_volume(swarm, options, expected):
+    assert night(swarm, "service/wiki", **options)["db"] == expected
+
+
+def test_a_narrow_backup_is_no_alarm_until_the_wide_one_has_stopped(swarm):
+    night(swarm)
+    assert night(swarm, "service/wiki")["db"] == ("returns with older data", [])
+    assert night(swarm, "service/wiki", hours=24 * 8)["db"] == ("returns with older data", ["db"])
+
+
+def test_a_task_on_an_empty_substitute_gets_its_old_data(swarm):
+    night(swarm)
+    swarm.remove_node("w1")
+    swarm.run("db", "w2")
+    assert night(swarm)["db"] == ("returns with older data", ["db"])
+
+
+def test_a_silent_node_has_older_data(swarm):
+    night(swarm)
+    swarm.down.add("w1")
+    assert night(swarm)["db"] == ("returns with older data", ["db"])
+
+
+def test_each_replica_needs_its_own_copy(swarm):
+    swarm.run("db", "w1", "w2")
+    swarm.down.add("w2")
+    assert night(swarm)["db"] == ("will not return", ["db"])
+
+
+def test_a_stopped_service_raises_no_alarm(swarm):
+    swarm.run("db")
+    assert night(swarm, "service/wiki")["db"] == ("will not return", [])
+
+
+def test_network_storage_is_a_dependency_and_system_paths_are_nothing(swarm):
+    swarm.apps["db"] = app("db", mount("db", VolumeOptions=NFS), mount("/var/run/docker.sock", "/socket"))
+    database = swarm.back_up().readiness.services[0]
+    assert (database.outcome, database.dependencies[-1]) == ("returns", "the storage of volume db")
+    assert "sock" not in str(database)
+
+
+@pytest.mark.parametrize(("path", "outcome"), [("/srv/db/cache", "returns"), ("/srv/cache", "will not return")])
+def test_a_disposable_path_must_come_back_with_a_directory_around_it(swarm, path, outcome):
+    swarm.apps["db"] = app("db", "/srv/db", mount(path, "/cache"))
+    swarm.data["w1"].update({"/srv/db": Stored("rows"), path: Stored("pages")})
+    assert night(swarm, swarm_disposable_volumes=[path])["db"][0] == outcome
+
+
+@pytest.mark.parametrize(("is_recorded", "outcome"), [(True, "returns with older data"), (False, "will not return")])
+def test_a_failed_verification_counts_as_a_restore_would_see_it(swarm, is_recorded, outcome):
+    swarm.back_up()
+    readiness = verify(swarm, swarm.back_up().point.id, "failed", is_recorded=is_recorded)
+    assert answers(readiness) == {"wiki": RETURNS, "db": (outcome, ["db"])}
+
+
+def test_a_service_that_is_newer_than_the_last_good_archive_will_not_return(swarm):
+    first = swarm.back_up().point.id
+    swarm.run("shop", "w2")
+    archive = ("", "", "archive", "raft")
+    found = answers(verify(swarm, swarm.back_up().point.id, "failed", subject=archive))
+    assert found == {"wiki": RETURNS, "db": RETURNS, "shop": ("will not return", ["archive"])}
+    assert not verify(swarm, first, "failed", subject=archive).returning
+
+
+@pytest.mark.parametrize(("result", "tested"), [("restored", "restored, not checked"), ("checked", "checked")])
+def test_only_a_check_counts_as_checked(swarm, result, tested):
+    readiness = verify(swarm, swarm.back_up().point.id, result)
+    assert [service.tested for service in readiness.services] == [tested, "untested"]
+
+
+def test_a_verification_in_a_secondary_repository_counts_but_clears_no_failure(swarm, tmp_path):
+    secondary = History(tmp_path)
+    secondary.run("db", "w1")
+    verify(secondary, secondary.back_up().point.id, "checked")
+    point = swarm.back_up().point.id
+
+    def tested():
+        found = evidence.status(swarm.catalog(), ["blue"], [secondary.catalog().repository])
+        return found.swarms["blue"].readiness.services[0].tested
+
+    assert tested() == "checked"
+    verify(swarm, point, "failed")
+    assert tested() == "failed"
+
+
+NEEDS_OF_VERSION_1 = """{"version": 1, "services": {"db": {"was_working": true, "dependencies": [], "data": [
+    {"node_id": "id-w1", "kind": "volume", "source": "db", "template": "db", "slots": [1], "path": "", "reason": "", "remedy": ""},
+    {"node_id": "id-w1", "kind": "anonymous volume at", "source": "/data/pg", "template": "", "slots": [], "path": "",
+     "reason": "it hides 40 MB", "remedy": "Mount a named volume"}]}}}"""
+
+
+def test_needs_of_version_1_open_and_a_point_without_needs_gives_no_answer():
+    manifest = {**encode(point_of(copy_of("db", "w1", use("db", "db", 1)))), "needs": json.loads(NEEDS_OF_VERSION_1)}
+    point = Point.parse(json.dumps(manifest).encode(), "")
+    assert answers(forecast(ChosenPoint(point, []))) == {"db": ("will not return", ["/data/pg"])}
+    assert forecast(ChosenPoint(dataclasses.replace(point, needs=None), [])).problem

@@ -49,21 +49,19 @@ def screen(run: Run, status: int = 0) -> list[str]:
 def test_a_nightly_backup_fits_on_one_screen(site: Site) -> None:
     options = sixteen_services(site)
     first = " ".join(" ".join(screen(site.play("backup_data", **options))).split())
-    assert "Skipped volume data00 on m1 (app00): not selected" in first
+    assert "app00 will not return: volume data00 of m1 is not backed up (not selected)" in first
     assert first.count("needs its password") == first.count("Recovery sheet:") == 2
 
     site.world.hosts["m2"]["data"]["fresh"] = "content"
     fresh = {"source": "fresh", "labels": {}, "slots": [site.world.hosts["m2"]["node"]]}
     site.world.swarms[RED]["applications"]["fresh"] = fresh
-    lines = screen(site.play("backup_data", **options))
+    lines = screen(site.play("backup_data", swarm_accepted_findings=["recovery_gap:app00"], **options))
     text = "\n".join(lines)
     assert len(lines) <= 24, text
     assert all(text.count(f"data{number:02}") <= 1 for number in range(16))
     assert "  NODE  DATA       SIZE  METHOD\n  m1    3 volumes  21 B  3 paused\n" in text
-    assert [line for line in lines if re.search("kipped|its password|sheet", line)] == [
-        "  Skipped volume fresh on m2 (fresh): not selected",
-        "  Unchanged reminders (-v shows them): 1 skipped item, 2 needed secrets, 2 recovery sheets",
-    ]
+    assert [line for line in lines if re.search("kipped|its password|sheet|app00", line)] == []
+    assert "  15 of 17 services would return" in text and "WARNING: fresh will not return" in text
     assert f"] Finished.\nswarm {RED}: complete recovery point " in text
     assert lines[-1].endswith(" quorate.swarm.list_backups")
 
@@ -73,7 +71,8 @@ def test_verbosity_shows_every_volume_and_reminder(site: Site) -> None:
     options = sixteen_services(site)
     site.add_recovery_point(options)
     text = " ".join(site.play("backup_data", "-v", **options).output.split())
-    assert all(text.count(f"volume data{number:02} ") == 1 for number in range(16)), text
+    assert all(text.count(f"volume data{number:02} ") == 1 for number in range(1, 16)), text
+    assert "Skipped volume data00 on m1" in text
     assert text.count("needs its password") == 2
 
 

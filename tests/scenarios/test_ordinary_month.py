@@ -58,6 +58,7 @@ class Site:
             output = running.result()
             writer.wait_for_commits(1)
         self.points.append(re.search(r"\bcomplete recovery point (\w+)", output)[1])
+        assert re.search(r"\b(\d\d) of \1 services would return; oldest data", output), output
         return output
 
     def day(self, *, meanwhile=None, warnings=(), findings=(), health_status=0):
@@ -92,7 +93,9 @@ def site(lab_factory, tmp_path_factory):
             "ANSIBLE_PIPELINING": "1",
         }
         (inventory,) = re.findall(r"(?ms)^```ini\n(.*?)^```", README.read_text())
-        (home / "inventory").write_text(inventory.replace("[all:vars]", "worker2.example.com\n[all:vars]"))
+        (home / "inventory").write_text(
+            inventory.replace("[all:vars]", "worker2.example.com\n[all:vars]") + "swarm_require_readiness=true\n"
+        )
         yield Site(OrdinaryStacks(lab), home, env)
 
 
@@ -185,7 +188,6 @@ def test_the_sheet_brings_back_the_last_backup_of_every_service(site, tmp_path):
     stacks.work(11)
 
     replace_all_hosts(lab, list(lab.hosts))
-    databases.load([lab.host("w1")], "mysql")  # the lab has no registry
     (sheet,) = site.home.glob("swarm-data/RECOVERY-*.txt")
     outputs = follow(sheet.read_text(), tmp_path / "new", new_controller(lab, tmp_path / "new", HOSTS), {})
 

@@ -14,6 +14,11 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.health import prometheus_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import (
+    Readiness,
+    RecoveryGap,
+    ServiceReadiness,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.gauges import health_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import (
     DataHealth,
@@ -22,7 +27,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     SwarmHealthStats,
     VolumeHealth,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import HELP, data_run_metrics, point_metrics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
+    HELP,
+    data_run_metrics,
+    point_metrics,
+    readiness_metrics,
+)
 from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, copy, point
 
 COLLECTION = Path(__file__).resolve().parents[5]
@@ -170,6 +180,26 @@ def test_a_path_cannot_break_out_of_its_label() -> None:
     assert r'source="/srv/\"a\"\\\nup 1",method="pause"} 1769824805' in text.splitlines()[-1]
 
 
+GAP = RecoveryGap("image", "", "")
+READINESS = Readiness(
+    "blue",
+    POINT,
+    [
+        ServiceReadiness("db", "returns", True, data_time="1970-01-01T00:00:05Z"),
+        ServiceReadiness("web", "will not return", True, [GAP]),
+        ServiceReadiness("stopped", "will not return", False, [GAP]),
+    ],
+)
+
+
+@pytest.mark.parametrize(("accepted", "count"), [([], "1"), (["recovery_gap:web"], "0")])
+def test_only_open_gaps_of_working_services_reach_the_alert(accepted, count) -> None:
+    found = samples(encode(readiness_metrics(READINESS.accepting(accepted))))
+    assert found['recovery_gaps{blue,service="web"}'] == count
+    assert found['recovery_services{blue,outcome="will not return"}'] == "1"
+    assert "stopped" not in str(found)
+
+
 def test_every_metric_is_written_by_some_run() -> None:
     backup = {"manifest": ARCHIVE["manifest"], "size": 9, "downtime": 3, "steps": []}
     backup["copies"] = [{"target": "restic", "problem": None}]
@@ -183,6 +213,7 @@ def test_every_metric_is_written_by_some_run() -> None:
     files += encode(
         [of_data, data_run_metrics("blue", True, 100.0, [("offsite", True)]), point_metrics(point(copy()), 9, 0.5)]
     )
+    files.append(encode(readiness_metrics(READINESS)))
     assert {name.partition("{")[0] for name in samples(*files)} == set(HELP)
 
 

@@ -105,7 +105,8 @@ class ActionModule(ActionBase):
             if SUMMARY_IS_ACTIVE.is_set():
                 names = names_of(play)
                 result[DIGEST] = encode(names)  # a refusal names nodes too
-            plan = phase.decide(play)
+            with commands.for_ad_hoc_commands():
+                plan = phase.decide(play)
         except SwarmError as error:
             refusal = {**failure(error), "msg": f"{error}\n{advice}".rstrip()}
             return {**result, **commands.complete_result(refusal)}

@@ -13,6 +13,9 @@ import pytest
 from cases import CASES, RED, swarm_with_data
 from conftest import Run, Site
 
+#: A command, one word, or one clause with a long path or file name.
+UNBREAKABLE = re.compile(r" +(ansible-playbook |\S+$|(?!.*[.,:] ).*\S{60})")
+
 
 def sixteen_services(site: Site) -> dict[str, Any]:
     """Each has a volume, and one is not selected. Returns the variables, with a secondary repository."""
@@ -42,7 +45,7 @@ def screen(run: Run, status: int = 0) -> list[str]:
     output = re.sub(r"(?s)\[DEPRECATION WARNING\]: Using a mapping.*?ansible\.cfg\.\n", "", run.output)
     lines = output.splitlines()
     assert "vm-" not in output, output
-    assert not [line for line in lines if len(line) > 120 and not re.match(r" +(ansible-playbook |\S+$)", line)], output
+    assert not [line for line in lines if len(line) > 120 and not UNBREAKABLE.match(line)], output
     return lines
 
 
@@ -86,7 +89,7 @@ def test_reports_end_with_their_verdict_and_problems(site: Site) -> None:
     before, dummy, ending = "\n".join(lines).partition("] Failed.\n")
     assert "15 volumes backed up" in before and "data01" not in before
     assert ending.startswith(f"swarm {RED}: 1 error")
-    assert ending.count("ERROR") == 1 and ending.endswith("health_fault_tolerance=1.")
+    assert ending.count("ERROR") == 1 and ending.endswith("health_fault_tolerance=1")
 
     site.world.hosts["w1"]["unreachable"] = "it is off"
     ending = "\n".join(screen(site.play("backup_data", **options), status=2)).partition("] Failed.\n")[2]

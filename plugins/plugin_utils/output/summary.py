@@ -242,7 +242,7 @@ class Progress:
 
     def _print_with_time(self, text: str, tone: Tone = Tone.PLAIN) -> None:
         minutes, seconds = divmod(int(self._clock() - self._began), 60)
-        self._screen.say(f"[{minutes:02}:{seconds:02}] {printable(text)}", tone)
+        self._screen.say(f"[{minutes:02}:{seconds:02}] {printable(text)}", tone, verbatim=tone is not Tone.PLAIN)
 
 
 def _normalized(text: str) -> str:

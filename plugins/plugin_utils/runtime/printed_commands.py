@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Complete the Ansible commands in messages, so that they reach the hosts of this run when they are pasted.
 
-Planners and modules write `ansible-playbook quorate.swarm.NAME` or `ansible HOST`, because they do not know the run.
+An ad hoc command gets the options where it is built. A playbook command may come from a node or a stored recovery
+point, which do not know the run, so it starts with the fixed mark `ansible-playbook quorate.swarm.`.
 """
 
 from __future__ import annotations
@@ -19,13 +20,12 @@ from ansible import context
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import RUN_OPTIONS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
     is_execution_environment,
 )
 
-_PROGRAM = re.compile(
-    r"\bansible-playbook(?= quorate\.swarm\.(\w*))|(?<![\w/.-])ansible(?= [^-\s]\S* (?:--become|-a|-m) )"
-)
+_PLAYBOOK_MARK = "ansible-playbook quorate.swarm."
 #: The keys of a result that have text for the operator. Others may have the user's own commands.
 _MESSAGES = frozenset({"failures", "lines", "msg", "problem", "remedy"})
 #: Options of the command line, by their names in CLIARGS.
@@ -71,8 +71,18 @@ class PrintedCommands:
         self.is_job = is_execution_environment(variables)
 
     def complete(self, text: str) -> str:
-        """Add the options of this run to each command that lacks them."""
-        return _PROGRAM.sub(self._with_options, text) if _PROGRAM.search(text) else text
+        """Add the options of this run to each marked playbook command."""
+        before, *commands = text.split(_PLAYBOOK_MARK)
+        return before + "".join(map(self._playbook_command, commands)) if commands else text
+
+    @contextlib.contextmanager
+    def for_ad_hoc_commands(self) -> t.Iterator[None]:
+        """Give the options of this run to the ad hoc commands that are built in the block."""
+        token = RUN_OPTIONS.set(functools.cache(lambda: [*self.access_options(), *self._extra_variables("")]))
+        try:
+            yield
+        finally:
+            RUN_OPTIONS.reset(token)
 
     def complete_result(self, value: t.Any, key: str = "") -> t.Any:
         """Apply complete() to all messages in the result of a task."""
@@ -91,11 +101,12 @@ class PrintedCommands:
             options += ["-i", str(source)]
         return [*options, *_connection_options()]
 
-    def _with_options(self, program: re.Match[str]) -> str:
+    def _playbook_command(self, after_mark: str) -> str:
         """A limit may be all that keeps a playbook from the other swarms of the inventory."""
-        limit = context.CLIARGS.get("subset") if program[0] == "ansible-playbook" else None
-        options = [*self.access_options(), *self._extra_variables(program[1] or "")]
-        return shlex.join([program[0], *options, *(["--limit", limit] if limit else [])])
+        limit = context.CLIARGS.get("subset")
+        playbook = re.split(r"\W", after_mark, maxsplit=1)[0]
+        options = [*self.access_options(), *self._extra_variables(playbook), *(["--limit", limit] if limit else [])]
+        return f"{shlex.join(['ansible-playbook', *options])} quorate.swarm.{after_mark}"
 
     @functools.cached_property
     def _files(self) -> dict[str, t.Mapping[str, t.Any]]:

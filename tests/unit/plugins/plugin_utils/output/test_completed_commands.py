@@ -14,6 +14,7 @@ from ansible.cli.playbook import PlaybookCLI
 from ansible.parsing.dataloader import DataLoader
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import ad_hoc_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
@@ -68,8 +69,16 @@ def test_the_files_of_an_awx_job_are_not_named(commands, tmp_path, monkeypatch):
 
 
 def test_only_the_messages_of_a_result_change(commands):
-    result = commands("-i /hosts").complete_result({"found": [{"remedy": "ansible m1 -a id", "dump": UNLOCK}]})
-    assert result == {"found": [{"remedy": "ansible -i /hosts m1 -a id", "dump": UNLOCK}]}
+    result = commands("-i /hosts").complete_result({"found": [{"remedy": UNLOCK, "dump": UNLOCK}]})
+    assert result == {"found": [{"remedy": "ansible-playbook -i /hosts quorate.swarm.unlock", "dump": UNLOCK}]}
+
+
+def test_an_ad_hoc_command_gets_the_options_where_it_is_built(commands):
+    run = commands("-i /hosts -l blue")
+    with run.for_ad_hoc_commands():
+        assert ad_hoc_command("m1", "id") == "ansible -i /hosts m1 --become -a id"
+    assert ad_hoc_command("m1", "id") == "ansible m1 --become -a id"
+    assert run.complete("sudo -u ansible rsync -a x y failed") == "sudo -u ansible rsync -a x y failed"
 
 
 @pytest.mark.parametrize(

@@ -5,9 +5,13 @@
 
 from __future__ import annotations
 
+import json
+
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, digest_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import present
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 STAYS = [f"w1: app.{slot} will stay with its data (volume data-{slot})" for slot in (1, 2)]
 LOSES = "w2: db.1 will start WITHOUT its data (volume db) unless that node returns with it"
@@ -28,3 +32,15 @@ def test_a_warning_stays_in_a_plan_and_ends_a_report():
     lines = [warning("old"), "done"]
     assert printed(Plan(lines=lines, intent="Will restore.")) == (lines, [])
     assert printed(Plan(lines=lines, stats={})) == (["done"], ["WARNING: old"])
+
+
+def test_the_wording_of_a_line_does_not_decide_its_severity():
+    lines = ["WARNING is a service", prefixed("the key was rotated; ", warning("m3 needs the old one"))]
+    assert printed(Plan(lines=lines, stats={})) == (lines[:1], lines[1:])
+
+
+def test_a_warning_survives_a_registered_result():
+    first = Plan(lines=["done", warning("old")])
+    registered = json.loads(json.dumps(present("restore", first, Play([], {}, {}, {}, {})).result))
+    assert registered["lines"] == ["done", "WARNING: old"]
+    assert printed(Plan(lines=Outcome(Plan, registered).read_as(Plan).lines, stats={})) == (["done"], ["WARNING: old"])

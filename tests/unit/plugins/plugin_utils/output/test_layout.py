@@ -44,11 +44,25 @@ def test_prose_fits_and_loses_no_word():
     assert wrap(text, 0) == [text]
 
 
+def test_prose_with_the_name_of_a_program_keeps_its_clauses_and_commas():
+    assert wrap("Will back up bind mount /srv/a, bind mount /srv/b, bind mount /srv/c", 40) == [
+        "Will back up bind mount /srv/a,",
+        "    bind mount /srv/b, bind mount /srv/c",
+    ]
+
+
+def test_a_clause_that_is_too_long_for_its_column_goes_below_its_row():
+    assert table([["worker1", "docker service scale database=0 web=0"]], 42) == [
+        "worker1",
+        "    docker service scale database=0 web=0",
+    ]
+
+
 def test_the_last_column_wraps_below_itself():
-    rows = [["NODE", "NOTES"], ["worker1", "one two three four five six seven eight nine ten"]]
+    rows = [["NODE", "NOTES"], ["worker1", "one two three four five six, seven eight nine ten"]]
     assert table(rows, 40) == [
         "NODE     NOTES",
-        "worker1  one two three four five six",
+        "worker1  one two three four five six,",
         "         seven eight nine ten",
     ]
 

@@ -20,6 +20,7 @@ sys.path.insert(0, str(TESTS))
 
 from soak import papers, promises  # noqa: E402
 from soak.excuses import Circumstances  # noqa: E402
+from soak.outcomes import GONE, OLDER, RETURNS, forecast_is_true, outcome_of  # noqa: E402
 from soak.problems import ALTERED, CUT, DOWN, LEFT, LOST, Problem, task_problems  # noqa: E402
 from soak.promises import Run, Violation  # noqa: E402
 from soak.records import Copy, JobRun, Ledger, Record, copies_in  # noqa: E402
@@ -403,3 +404,16 @@ def test_the_soak_imports_nothing_of_the_collection() -> None:
     imported = subprocess.run(command, check=True, capture_output=True, text=True).stderr
     assert "soak.promises" in imported
     assert "ansible_collections" not in imported and "module_utils.operations" not in imported
+
+
+@pytest.mark.parametrize("said", [RETURNS, OLDER, GONE])
+@pytest.mark.parametrize(
+    ("read", "truth"), [(CONTINUED, RETURNS), (Copy(STREAM, (OLD, NEW, NEW)), OLDER), (FRESH, GONE), (None, GONE)]
+)
+def test_a_forecast_may_err_in_neither_direction(said: str, read: Copy | None, truth: str) -> None:
+    state = replace(state_with(read), swarm=swarm_with().swarm)
+    outcome = outcome_of(state, DATABASE, [{STREAM: OWN.first}, {STREAM: DUE}])
+    found = forecast_is_true(DATABASE, {"outcome": said, "was_working": True}, outcome)
+    assert numbers(found) == ([] if said == truth else [13])
+    assert numbers(forecast_is_true(DATABASE, {"outcome": truth, "was_working": False}, outcome)) == [13]
+    assert numbers(forecast_is_true(DATABASE, None, outcome)) == [13]

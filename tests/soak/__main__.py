@@ -32,8 +32,9 @@ sys.path[:1] = [str(ROOT / "tests"), str(ROOT / "tests/scenarios"), str(ROOT / "
 from helpers.gossip import speed_up_rotation  # noqa: E402
 from soak.controller import Controller  # noqa: E402
 from soak.episodes import EPISODES  # noqa: E402
+from soak.episodes.forecast import FORECAST, forecast  # noqa: E402
 from soak.episodes.operator import check_health, mend  # noqa: E402
-from soak.history import LENGTH, History, generate  # noqa: E402
+from soak.history import LENGTH, History, generate, generate_forecast  # noqa: E402
 from soak.records import listening  # noqa: E402
 from soak.results import Result, summary  # noqa: E402
 from soak.session import Abandoned, Session  # noqa: E402
@@ -82,6 +83,10 @@ def live(history: History, collections: Path, cache: Path, logs: Path, result: R
             world = World(lab, ledger, history.services)
             session = Session(world, Controller(collections, Path(home), cache), result, logs, history.keep_last)
             try:
+                if history.episodes[0][0] == FORECAST:
+                    session.rng = random.Random(f"{history.seed} {FORECAST}")
+                    forecast(session)
+                    return
                 world.install()
                 for name, twist in history.episodes:
                     session.rng, session.twist = random.Random(f"{history.seed} {name}"), twist
@@ -153,7 +158,9 @@ def main() -> int:
     parser.add_argument("--list", action="store_true", help="only print the histories")
     options = parser.parse_args()
     histories = [generate(seed, options.length) for seed in options.seeds]
-    if options.only:
+    if options.only == FORECAST:
+        histories = [generate_forecast(seed) for seed in options.seeds]
+    elif options.only:
         kept = options.only.split(",")
         histories = [replace(each, episodes=tuple(e for e in each.episodes if e[0] in kept)) for each in histories]
         histories = [history for history in histories if history.episodes]

@@ -22,7 +22,7 @@ from typing import Any
 
 from soak.promises import Run
 
-_REUSE_MODULES = Path(__file__).resolve().parents[1] / "scenarios/helpers/callback/reuse_modules.py"
+_CALLBACKS = Path(__file__).resolve().parents[1] / "scenarios/helpers/callback"
 #: Seconds after which a run counts as hanging.
 TIME_LIMIT = 420
 #: A line of the summary callback for a step that has changed something or takes long.
@@ -71,7 +71,10 @@ class Process:
         except subprocess.TimeoutExpired:
             self.has_hung = True
             self.kill()
-        return Run(self.playbook, self._process.wait(), self.log.read_text(errors="replace"))
+        status = self._process.wait()
+        file = self.log.with_suffix(".json")
+        stats = json.loads(file.read_text()) if status >= 0 and file.exists() else {}
+        return Run(self.playbook, status, self.log.read_text(errors="replace"), stats)
 
 
 class Controller:
@@ -81,11 +84,10 @@ class Controller:
         self.home = home
         self.inventory = home / "inventory"
         self._roles = collections / "ansible_collections/quorate/swarm/roles"
-        (home / "ansible.cfg").touch()
-        (home / "callback").mkdir()
-        shutil.copy(_REUSE_MODULES, home / "callback")
+        self._install()
         self._environment = {
             "ANSIBLE_CALLBACK_PLUGINS": str(home / "callback"),
+            "ANSIBLE_CALLBACKS_ENABLED": "keep_stats",
             "ANSIBLE_COLLECTIONS_PATH": str(collections),
             "ANSIBLE_FORKS": "10",
             "ANSIBLE_NOCOLOR": "true",
@@ -97,6 +99,17 @@ class Controller:
             "PYTHONUNBUFFERED": "1",
             "QUORATE_MODULE_CACHE": str(cache),
         }
+
+    def _install(self) -> None:
+        (self.home / "ansible.cfg").touch()
+        (self.home / "callback").mkdir()
+        for name in ("keep_stats.py", "reuse_modules.py"):
+            shutil.copy(_CALLBACKS / name, self.home / "callback")
+
+    def lose_home(self) -> None:
+        shutil.rmtree(self.home)
+        self.home.mkdir(mode=0o700)
+        self._install()
 
     def has(self, playbook: str) -> bool:
         """An earlier release lacks some playbooks."""
@@ -125,7 +138,7 @@ class Controller:
             process = subprocess.Popen(
                 ["setpriv", "--pdeathsig=KILL", *command],
                 cwd=self.home,
-                env=self._environment,
+                env={**self._environment, "QUORATE_STATS": str(log.with_suffix(".json"))},
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=subprocess.STDOUT,

@@ -11,6 +11,7 @@ from collections import Counter
 from dataclasses import dataclass
 
 from soak.episodes import EPISODES
+from soak.episodes.forecast import FORECAST, added_services
 from soak.episodes.registry import Episode, is_movable
 from soak.generator import Generator
 from soak.services import Service
@@ -67,9 +68,31 @@ def generate(seed: int, length: int = LENGTH) -> History:
     rng.shuffle(names)
     names.sort(key=lambda name: EPISODES[name].position)
     episodes = tuple((name, _twist(rng, EPISODES[name])) for name in names)
+    return History(seed, managers, workers, autolock, _with_profile(engine, seed), keep_last, tuple(services), episodes)
+
+
+def generate_forecast(seed: int) -> History:
+    """The seed's other history: a small swarm, and only the episode `forecast`."""
+    rng = random.Random(f"{seed} swarm of the {FORECAST}")
+    hosts = rng.choice((["m1"], ["m1", "w1"]))
+    engine = rng.choice(_ENGINES)
+    stacks = Generator(rng, hosts, has_subpaths=engine != "20.10").swarm(stacks=2)
+    return History(
+        seed,
+        managers=1,
+        workers=len(hosts) - 1,
+        autolock=rng.random() < 0.5,
+        engine=_with_profile(engine, seed),
+        keep_last=rng.choice((1, 2)),
+        services=(*stacks, *added_services(seed, rng, hosts)),
+        episodes=((FORECAST, Twist()),),
+    )
+
+
+def _with_profile(engine: str, seed: int) -> str:
     if profile := _PROFILES[seed % len(_PROFILES)]:
-        engine = f"{engine.removesuffix('+containerd') if profile == 'userns' else engine}+{profile}"
-    return History(seed, managers, workers, autolock, engine, keep_last, tuple(services), episodes)
+        return f"{engine.removesuffix('+containerd') if profile == 'userns' else engine}+{profile}"
+    return engine
 
 
 def _in_turn(seed: int) -> list[str]:

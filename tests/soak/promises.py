@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from soak.excuses import Circumstances
 from soak.problems import ALTERED, CUT, DOWN, LEFT, LOST, Problem
@@ -51,6 +51,7 @@ class Run:
     playbook: str
     status: int
     output: str
+    stats: Json = field(default_factory=dict)
 
     @property
     def complaints(self) -> list[str]:

@@ -194,7 +194,7 @@ class Service:
     @property
     def is_built(self) -> bool:
         """Whether its image exists only on its home."""
-        return self.image not in (BUSYBOX, MISSING_IMAGE)
+        return self.image not in (BUSYBOX, MISSING_IMAGE) and "/" not in self.image
 
     @property
     def has_dump(self) -> bool:

@@ -190,6 +190,21 @@ class Session:
             raise Abandoned
         return run
 
+    def attempt(self, request: Request) -> Run:
+        """Run a playbook, confirmed, and leave it to the caller to judge what it has achieved."""
+        run = self._finish(self._start(request), request)
+        self.report(promises.explains_itself(run, must_succeed=False))
+        return run
+
+    def lose_controller(self) -> None:
+        """Only the passwords and a copy of the escrow were kept elsewhere."""
+        self.note("lose the controller's home")
+        kept = self.escrow.path.read_bytes() if self.escrow.path.exists() else b""
+        self.controller.lose_home()
+        self.escrow = Escrow(self.controller.home)
+        if kept:
+            self.escrow.path.write_bytes(kept)
+
     def interrupt(self, request: Request) -> Run:
         """Kill a run at the moment that the twist gives, and do not repeat it."""
         if self.twist.rehearsal:

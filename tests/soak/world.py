@@ -19,7 +19,7 @@ from helpers.moving import is_transfer
 from soak import preparation, promises
 from soak.problems import CUT, DOWN, Problem, copies_in_place, is_working, link_problems, places, task_problems
 from soak.records import Copy, Ledger, Record
-from soak.services import CONFIG, NETWORK, SECRET, Intent, Json, Service
+from soak.services import BUSYBOX, CONFIG, NETWORK, SECRET, Intent, Json, Service
 from soak.state import State, Swarm, broken_links, get, observe
 
 from quorate_lab import Host, Lab, LabError
@@ -334,11 +334,16 @@ class World:
             self.lab.rm(name)
             self.members.discard(name)
 
-    def add(self, name: str, engine: str, *, keeps_address: bool = False) -> None:
+    def add(self, name: str, engine: str, *, keeps_address: bool = False, is_blank: bool = False) -> None:
+        """Boot a host. A blank one has no image, and none of the files that its services read."""
         if not keeps_address:
             self.addresses[name] = next(self._unused_addresses)
-        self.lab.add(name, address=self.addresses[name], engine=engine)
-        self.provision(name, with_directories=False)
+        host = self.lab.add(name, address=self.addresses[name], engine=engine)
+        if is_blank:
+            host.docker("image", "rm", BUSYBOX)
+            self.prepare(name, preparation.link_to_volumes(host.kind.profile))
+        else:
+            self.provision(name, with_directories=False)
 
     def renumber(self, name: str) -> None:
         host, old = self.lab.hosts[name], self.addresses[name]

@@ -90,7 +90,8 @@ def defects() -> str:
     rows = ""
     for defect in DEFECTS:
         versions = ", ".join(
-            f"< {fixed}" if first == "0" else f"≥ {first} < {fixed}" for first, fixed in defect.versions
+            f"< {fixed}" if first == "0" else f"≥ {first} < {fixed}".removesuffix(" < ")
+            for first, fixed in defect.versions
         )
         text = f"{defect.consequence[0].upper()}{defect.consequence[1:]}. {defect.remedy}."
         rows += f"| `{defect.id}` | {defect.severity} | {versions} | {text} | [{defect.seen}]({defect.source}) |\n"

@@ -37,7 +37,7 @@ SHARDS = {
     "profiles": "profiles",
     "ordinary": "ordinary_* readiness jobs data_choice data_suspects compacted_log",
     "databases": "database_recipes custom_dumps data_disaster controller_lost data_network",
-    "restore": "restore restore_escrow restore_plans restore_refusals restore_rollback hand_made late_worker hold",
+    "restore": "restore restore_escrow restore_plans restore_refusals restore_rollback hand_made late_worker hold newer_engine",
     "addresses": "address move new_address",
     "quorum": "recover recovery_options quorum* info_and_quorum realistic_recover_quorum realistic_restore",
     "repair": "repair* drill*",

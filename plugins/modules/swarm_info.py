@@ -38,13 +38,14 @@ options:
       - V(clock) reads the clocks of the host and the controller.
       - V(workloads) is used by the roles to predict how a restart or a drain affects applications.
       - V(storage) is used by the roles to locate application data, even if the engine is down. Added in 1.1.0.
+      - V(engine_setup) is used by the roles to compare an engine with its successor. Added in 1.3.0.
       - V(data) is used by the roles to plan data backups. It includes the backup commands in service labels.
       - V(applications) and V(overlay) are used by the roles to check the applications. V(applications) includes
         V(services), V(networks), V(workloads) and RV(task_problems). Both were added in 1.1.0.
     type: list
     elements: str
     choices: [nodes, services, networks, secrets, configs, disk, identity, containers, addresses, packages, reboot, workloads, volumes, start, tasks,
-              errors, ports, clock, data, applications, overlay, storage]
+              errors, ports, clock, data, applications, overlay, storage, engine_setup]
     default: [nodes, services, networks, secrets, configs, disk]
   await_nodes:
     description:
@@ -516,6 +517,18 @@ packages:
       elements: dict
     held: {description: Packages that are held or version-locked., type: list, elements: str}
     upgrades: {description: Packages that a full upgrade would change., type: list, elements: str}
+engine_setup:
+  description:
+    - With O(gather=engine_setup), the engine's minimum API version, image store, plugins, limit of open files, and the
+      settings that services depend on. The content is internal, and may change.
+  returned: success
+  type: dict
+  version_added: 1.3.0
+engine_uses:
+  description: Which parts of RV(engine_setup) each service relies on. Null unless RV(state=manager). Internal too.
+  returned: success
+  type: dict
+  version_added: 1.3.0
 reboot_required:
   description:
     - Whether installed updates require a reboot, with O(gather=reboot). Null if unknown.
@@ -651,6 +664,7 @@ ARGUMENTS: dict[str, t.Any] = {
             "applications",
             "overlay",
             "storage",
+            "engine_setup",
         ],
         "default": GATHER,
     },

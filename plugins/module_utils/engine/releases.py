@@ -21,7 +21,7 @@ class Defect:
 
     Attributes:
         id: Stable identifier, used in swarm_accepted_findings.
-        versions: Affected ranges, each as the first affected and the first fixed version.
+        versions: Affected ranges, each as the first affected and the first fixed version, which is empty if there is none.
         severity: `error`, `warning` or `info`.
         consequence: What happens, as a sentence without a full stop.
         remedy: What to do about it, likewise.
@@ -46,7 +46,10 @@ class Defect:
     def has(self, version: str) -> bool:
         """Whether an engine of this version is affected."""
         number = version_tuple(version)
-        return any(version_tuple(first) <= number < version_tuple(fixed) for first, fixed in self.versions)
+        return any(
+            version_tuple(first) <= number and (not fixed or number < version_tuple(fixed))
+            for first, fixed in self.versions
+        )
 
 
 DEFECTS = (
@@ -127,12 +130,14 @@ DEFECTS = (
     ),
     Defect(
         "old_clients_refused",
-        versions=(("29.0.0", "29.3.0"),),
+        versions=(("29.0.0", ""),),
         severity="info",
-        consequence="the engine refuses clients that use an API version below 1.44 (Docker 25)",
-        remedy="Upgrade to engine 29.3.0 or newer, or upgrade these clients",
+        consequence="by default, the engine refuses clients that use an API version below 1.40 (1.44 before engine 29.3.0), "
+        "such as Traefik before 2.11.31 or 3.6.1",
+        remedy='Upgrade these clients, or set "min-api-version": "1.24" in daemon.json',
         source="https://github.com/moby/moby/pull/52067",
         seen="2026-12-17",
+        needs=("socket_clients",),
     ),
     Defect(
         "left_but_locked",
@@ -157,6 +162,17 @@ DEFECTS = (
     ),
 )
 
+#: The first API version with Swarm, and the lowest minimum that engines since 26.0 can be given.
+OLDEST_API = "1.24"
+
+
+def default_min_api(version: str) -> str:
+    """The oldest API version with Swarm that an engine accepts (moby daemon/config, defaultMinAPIVersion)."""
+    if version_tuple(version) < (29,):
+        return OLDEST_API
+    return "1.44" if version_tuple(version) < (29, 3) else "1.40"
+
+
 #: A raft snapshot above this is sent in parts (moby/swarmkit manager/state/raft/transport/peer.go, GRPCMaxMsgSize).
 _ONE_MESSAGE = 4 << 20
 
@@ -171,6 +187,7 @@ class Profile:
         snapshot_size: Bytes of its raft snapshot.
         encrypted_networks: Whether it has overlay networks that are encrypted.
         autolock: Whether autolock is on.
+        socket_clients: Whether a service mounts the Docker socket.
     """
 
     managers: t.Sequence[str]
@@ -178,6 +195,7 @@ class Profile:
     snapshot_size: int = 0
     encrypted_networks: bool = False
     autolock: bool = False
+    socket_clients: bool = False
 
     @classmethod
     def of(
@@ -187,6 +205,7 @@ class Profile:
         snapshot_size: int = 0,
         encrypted_networks: bool = False,
         autolock: bool = False,
+        socket_clients: bool = False,
     ) -> Profile:
         """The profile of a swarm with these nodes. Nodes that are down are ignored."""
         up = [node for node in nodes if node.engine_version and node.state != "down"]
@@ -196,6 +215,7 @@ class Profile:
             snapshot_size=snapshot_size,
             encrypted_networks=encrypted_networks,
             autolock=autolock,
+            socket_clients=socket_clients,
         )
 
     def with_engine(self, version: str) -> Profile:

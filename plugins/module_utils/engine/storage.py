@@ -131,6 +131,12 @@ def mounts_of(spec: Json) -> list[Json]:
     return list((spec.get("TaskTemplate", {}).get("ContainerSpec") or {}).get("Mounts") or ())
 
 
+def mounts_socket(spec: Json) -> bool:
+    """Whether a service mounts the Docker socket, or its directory."""
+    sources = (posixpath.normpath(mount.get("Source") or "") for mount in mounts_of(spec))
+    return any(source in ("/run", "/var/run") or source.endswith("/docker.sock") for source in sources)
+
+
 def driver_of(mount: Json) -> tuple[str, Json]:
     """The name and the options of the volume driver that a mount asks for."""
     config = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}

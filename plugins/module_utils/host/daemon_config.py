@@ -20,8 +20,9 @@ from .runner import Runner
 
 #: The search path of a systemd service (systemd.exec(5)). dockerd looks for docker-proxy in it.
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-#: The variables by which dockerd finds its TLS files. Others, such as a proxy's address, may contain a password.
-_TLS_VARIABLES = ("DOCKER_CERT_PATH", "DOCKER_CONFIG", "HOME")
+MIN_API_VARIABLE = "DOCKER_MIN_API_VERSION"
+#: With it, the variables by which dockerd finds its TLS files. Others, such as a proxy's address, may contain a password.
+_PUBLIC_VARIABLES = ("DOCKER_CERT_PATH", "DOCKER_CONFIG", "HOME", MIN_API_VARIABLE)
 _SHORT_FLAGS = {
     "-b": "bridge",
     "-D": "debug",
@@ -137,7 +138,7 @@ def read_config(daemon: Daemon) -> DaemonConfig | None:
     flags = _flags(argv[1:])
     path = Path(flags["config-file"][-1]) if "config-file" in flags else data_root.DAEMON_JSON
     settings, file_error = _load(path, required="config-file" in flags)
-    environment = [f"{name}={value}" for name, value in _variables(definition).items() if name in _TLS_VARIABLES]
+    environment = [f"{name}={value}" for name, value in _variables(definition).items() if name in _PUBLIC_VARIABLES]
     return DaemonConfig(argv, flags, path, settings, file_error, environment)
 
 

@@ -21,6 +21,7 @@ from ..engine.task_problems import TaskProblem
 from ..state.network_settings import NetworkSettings
 from ..workloads.workload import Workloads, without_secrets
 from .data_info import DataInfo
+from .engine_setup import EngineSetup, EngineUse
 from .overlay import OverlayInfo
 
 #: What the swarm uses a port for.
@@ -386,4 +387,6 @@ class SwarmInfo:
     applications: ApplicationsInfo | None = None
     overlay: OverlayInfo | None = None
     symptoms: SymptomsInfo | None = None
+    engine_setup: EngineSetup | None = None
+    engine_uses: dict[str, EngineUse] | None = None
     changed: bool = False

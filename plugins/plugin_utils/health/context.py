@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import mounts_socket
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ClusterInfo, StateDirectoryInfo
@@ -64,11 +65,14 @@ class Context(Observation):
 
     @functools.cached_property
     def profile(self) -> Profile:
+        workloads = self.swarm.view.facts.workloads
+        services = workloads.services if workloads else []
         return Profile.of(
             self.nodes,
             snapshot_size=max((state.snapshot_size or 0 for state in self.state_directories.values()), default=0),
             encrypted_networks=any(network.encrypted for network in self.swarm.view.facts.networks or ()),
             autolock=bool(self.cluster and self.cluster.autolock),
+            socket_clients=any(mounts_socket(service["Spec"]) for service in services),
         )
 
     def fix_first(self, node: Node) -> str:

@@ -27,11 +27,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.rounds i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import upgrade_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import needs_tasks_or_reboot, plan_reboot
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.engine_changes import (
+    EngineChange,
+    after_upgrade,
+    engine_warnings,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import (
     SILENT_STATES,
     HostInfo,
     describe_state,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import shared_volumes, workloads_of
@@ -168,6 +174,18 @@ class SwarmScheduler:
             order += f"; in the next run {', '.join(self._hosts[node.id] for node in postponed)}"
         self._plan.lines.append(f"swarm {self._swarm.cluster_id}: {order}")
         self._plan.lines += checks.workload_advice(workloads, scheduled, allow_outage=self._options.allow_outage)
+        self._plan.lines += map(warning, self._engine_warnings(scheduled))
+
+    def _engine_warnings(self, scheduled: list[Node]) -> list[str]:
+        facts = {node.id: info.facts for node in self._nodes if (info := self._package_info(node))}
+        uses = next((own.engine_uses for own in facts.values() if own.engine_uses is not None), None)
+        changes = []
+        for node in scheduled:
+            version = self._upgrades[node.id].engine
+            if version and (old := facts[node.id].engine_setup):
+                new = after_upgrade(old, version)
+                changes.append(EngineChange(self._hosts[node.id], node.id, old, new, is_upgrade=True))
+        return engine_warnings(changes, uses)
 
 
 def _turn_of(node: Node) -> str:

@@ -46,8 +46,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import needs_service_environment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.queries import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.engine_changes import engine_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
@@ -67,6 +69,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.com
     add_host_state,
     differences,
     lost_nodes,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.engines import (
+    engine_changes,
+    version_lines,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
     ANY,
@@ -181,6 +187,7 @@ def compare(play: Play) -> ArchiveComparison:
     cluster = manifest.cluster.id
     comparison = ArchiveComparison(cluster_id=cluster, lines=[f"Archive {restoration.archive_name} of swarm {cluster}"])
     _add_replacements(comparison, play, restoration, manifest)
+    _add_engines(comparison, infos, host, manifest, chosen_point(play))
     comparison.lost_nodes = lost_nodes(infos, manifest, comparison.successors)
     if not restoration.options.replace_state:
         add_host_state(
@@ -213,6 +220,18 @@ def _add_replacements(comparison: ArchiveComparison, play: Play, restoration: Re
         comparison.storage = [
             comparison.data.added_to(host, each) for host, each in parking.storage_of(play.infos).items()
         ]
+
+
+def _add_engines(
+    comparison: ArchiveComparison, infos: HostInfos, host: str, manifest: Manifest, chosen: ChosenPoint | None
+) -> None:
+    """Compare the engines. Without a map of nodes, each new host is compared with the archived manager."""
+    point = chosen.point if chosen else None
+    new_hosts = [name for name, info in infos.items() if name == host or info.state == "inactive"]
+    successors = comparison.successors or {name: [manifest.node.id] for name in new_hosts}
+    changes = list(engine_changes(infos, successors, manifest, point))
+    comparison.engine_warnings = engine_warnings(changes, point.engine_uses if point else None)
+    comparison.lines += [*version_lines(changes), *map(warning, comparison.engine_warnings)]
 
 
 def _add_merged_nodes(comparison: ArchiveComparison, play: Play, specs: ArchivedSpecs) -> None:
@@ -423,6 +442,8 @@ def report(play: Play) -> RestoreReport:
         lines += restore.trust
     lines += description.caveats(restoration, restore)
     comparison = play.outcome("compare", ArchiveComparison).value
+    if comparison and result:  # the check of the applications cannot see a proxy that runs, but routes nothing
+        lines += map(warning, comparison.engine_warnings)
     if comparison and restoration.options.join and not play.check:
         failures += replacements.unstarted(play, comparison.data)
     checked = play.outcome("applications", ApplicationsPlan).value

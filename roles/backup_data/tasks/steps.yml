@@ -4,7 +4,7 @@
 
 - name: List the services, and the volumes of every node
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, workloads, data, applications, overlay]
+    gather: [nodes, identity, workloads, data, applications, overlay, engine_setup]
   register: __backup_data_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a node that cannot answer is named at the end

@@ -20,7 +20,7 @@
 
 - name: List the available package upgrades
   quorate.swarm.swarm_info:
-    gather: [packages, reboot]
+    gather: [packages, reboot, engine_setup]
     settle_timeout: 0
   register: __maintain_packages
   timeout: 600

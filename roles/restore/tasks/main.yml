@@ -20,7 +20,7 @@
 
 - name: Inspect every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses, storage]
+    gather: [nodes, identity, addresses, storage, engine_setup]
   register: __restore_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one that cannot answer has to be named as lost

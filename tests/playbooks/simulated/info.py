@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import Reason, quorum_health
 from ansible_collections.quorate.swarm.plugins.module_utils.results import info
+from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup
 from ansible_collections.quorate.swarm.plugins.module_utils.results.quorum import QuorumResult, QuorumVerdict
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
@@ -66,6 +67,7 @@ def with_engine(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:
         facts,
         node=own_node(call, facts.state),
         engine=info.EngineInfo(host["version"], "1.41", "/var/lib/docker", host["hostname"]),
+        engine_setup=EngineSetup(host["version"], host.get("min_api", "1.24")) if "engine_setup" in gather else None,
         containers=[] if "containers" in gather else None,
         workloads=decode(info.WorkloadInfo, workload_facts(call)) if "workloads" in gather else None,
         volumes=[*host.get("volumes", ()), *host.get("data", ())] if "volumes" in gather else None,

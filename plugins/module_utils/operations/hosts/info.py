@@ -31,6 +31,7 @@ from ...host.data_root import unused_states
 from ...module import Host
 from ...raft.store import RaftPosition
 from ...results.data_info import DataInfo
+from ...results.engine_setup import EngineSetup, EngineUse
 from ...results.info import (
     AddressInfo,
     ClockInfo,
@@ -145,6 +146,8 @@ def read_subsets(host: Host, found: Survey, gather: t.Container[str]) -> SwarmIn
             "applications",
             lambda: application_facts(host, services if is_manager else None, is_worker=found.state == "worker"),
         ),
+        engine_setup=from_engine("engine_setup", lambda: setup_subset(host)),
+        engine_uses=from_swarm("engine_setup", lambda: uses_subset(engine)),
         ports=from_host("ports", lambda: ports_subset(host, found)),
     )
 
@@ -210,6 +213,18 @@ def data_subset(host: Host, is_manager: bool) -> DataInfo:
     from ..data.survey import data_facts
 
     return data_facts(host.engine, is_manager, host.state.path.parent)
+
+
+def setup_subset(host: Host) -> EngineSetup:
+    from .engine_setup import engine_setup
+
+    return engine_setup(host)
+
+
+def uses_subset(engine: Engine) -> dict[str, EngineUse]:
+    from .engine_setup import engine_uses
+
+    return engine_uses(engine)
 
 
 def overlay_subset(host: Host, found: Survey, *, timeout: float) -> OverlayInfo | None:

@@ -89,7 +89,8 @@ class _SheetPage:
             )
         yield from _comment(
             "1. Set up a controller with these or newer versions, restic 0.14 or newer, and rclone. Set up a host for each "
-            "node below, with its engine version or a newer one. Make sure that the old managers stay off."
+            "node below, with its engine version. A newer one can break services, such as an old Traefik on Engine 29: "
+            "the plan of step 4 prints the settings to add. Make sure that the old managers stay off."
         )
         for node in (each for each in facts.nodes if each.id_range not in ("", NOT_REMAPPED)):
             yield from _comment(f"- On {self._name(node)}, {setup_for(node.id_range)}.", "#    ")

@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult
+from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.coverage import with_coverage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_needs import needs_of
@@ -137,6 +138,8 @@ class NewPoint:
             },
             bind_sources=list(dict.fromkeys(self._bind_sources())),
             needs=needs_of(self.selection, self.comparison),
+            engines=dict(self._engines()),
+            engine_uses=self._swarm.swarm.view.facts.engine_uses,
             added=sum(result.added for result in self.results.values()),
             declarations=Declarations(
                 self.shared.swarm_disposable_volumes,
@@ -146,6 +149,11 @@ class NewPoint:
         )
         review = self._opened.reviews.get(self.cluster_id, Review()) if self._opened else Review()
         return Suspects(self.selection, self.comparison, review).marked(point, self._give_up, self._days)
+
+    def _engines(self) -> t.Iterator[tuple[str, EngineSetup]]:
+        for node_id, host in self._swarm.hosts.items():
+            if setup := self._swarm.swarm.infos[host].facts.engine_setup:
+                yield node_id, setup
 
     def _archive(self) -> tuple[PointArchive | None, list[str]]:
         made = self._play.outcome("archived", BackupResult, self.manager)

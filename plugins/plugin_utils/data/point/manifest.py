@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import StoredData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Revision
+from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup, EngineUse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs import Needs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
@@ -305,6 +306,8 @@ class Point:
     added: int = 0  #: bytes that were new to the repository; 0 before release 1.2.0
     #: Fingerprints of the reminders that its backup printed; empty before release 1.2.0.
     reminders: list[str] = dataclasses.field(default_factory=list)
+    engines: dict[str, EngineSetup] = dataclasses.field(default_factory=dict)  #: by node ID; empty before release 1.3.0
+    engine_uses: dict[str, EngineUse] | None = None  #: by service name; None before release 1.3.0
     #: Of every service with mounts, by name; empty before release 1.3.0.
     revisions: dict[str, Revision] = dataclasses.field(default_factory=dict)
     #: Of every service, by name; empty before release 1.3.0.

@@ -280,6 +280,8 @@ class Composition:
             revisions=archived.revisions,
             image_origins=archived.image_origins,
             nodes=list(nodes.values()),
+            engines={key: setup for point in (*sources[::-1], self._base) for key, setup in point.engines.items()},
+            engine_uses=archived.engine_uses,
             services={name: recorded[name] for name in sorted(names)},
             copies=self._copies,
             images=self._images,

@@ -72,6 +72,7 @@ class ArchiveComparison(Plan):
     successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
     merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
+    engine_warnings: list[str] = dataclasses.field(default_factory=list)  #: for the plan, and again for the report
     lost_nodes: list[str] = dataclasses.field(default_factory=list)  #: IDs of the nodes that cannot come back
     data: DataPlan = dataclasses.field(default_factory=DataPlan)
     storage: list[HostStorage] = dataclasses.field(default_factory=list)  #: what the hosts will have with that data

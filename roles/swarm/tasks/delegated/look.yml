@@ -2,7 +2,7 @@
 # The results of swarm_info, for hosts outside the play (plugin_utils/compat/delegation.py).
 - name: Inspect every host outside the play
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses, workloads, volumes, start, storage]
+    gather: [nodes, identity, addresses, workloads, volumes, start, storage, engine_setup]
     settle_timeout: "{{ swarm_look_seconds | default(30) }}"
   register: __swarm_info_delegated
   loop: "{{ __swarm_delegates }}"

@@ -35,7 +35,7 @@ def test_each_defect_can_be_met_and_is_mended(defect: Any) -> None:
         {"large_snapshot": "snapshot_size"}.get(need, need): 5 * MIB for need in defect.needs if need != "mixed_engines"
     }
     for first, fixed in defect.versions:
-        assert version_tuple(first) < version_tuple(fixed)
+        assert not fixed or version_tuple(first) < version_tuple(fixed)
         others = [fixed] if "mixed_engines" in defect.needs else [first]
         profile = Profile(managers=[first, *others], workers=others, **wanted)
         assert defect in defects_of(profile)
@@ -85,15 +85,17 @@ def test_nodes_that_are_down_do_not_count() -> None:
             "29.2.0",
             ["snapshot_corrupted", "encrypted_networks_split", "names_lost_after_outage", "old_clients_refused"],
         ),
-        ("29.4.0", ["snapshot_corrupted", "names_lost_after_outage"]),
-        ("29.7.2", ["names_lost_after_outage"]),
-        ("29.8.0", []),
-        ("29.10.0", []),
+        ("29.4.0", ["snapshot_corrupted", "names_lost_after_outage", "old_clients_refused"]),
+        ("29.7.2", ["names_lost_after_outage", "old_clients_refused"]),
+        ("29.8.0", ["old_clients_refused"]),
+        ("29.10.0", ["old_clients_refused"]),
     ],
 )
 def test_upgrade(version: str, met: list[str]) -> None:
     """What a swarm has already is no reason against an upgrade."""
-    profile = Profile(["26.1.5"], ["26.1.5"], snapshot_size=5 * MIB, encrypted_networks=True, autolock=True)
+    profile = Profile(
+        ["26.1.5"], ["26.1.5"], snapshot_size=5 * MIB, encrypted_networks=True, autolock=True, socket_clients=True
+    )
     assert [defect.id for defect in defects_of_upgrade(profile, version)] == met
 
 

@@ -29,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_task
 from ansible_collections.quorate.swarm.tests.unit.hosts import defaults, play
+from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, with_workloads
 
 NOW = moment("2026-01-31T00:00:00Z")
 DAY = 86400
@@ -929,6 +930,12 @@ def test_a_hold_is_reported_and_does_not_count_as_pinning() -> None:
     hold = '{"version":1,"node":"id-m3","since":"2026-01-30T00:00:00Z","constraints":["node.id==id-m3"]}'
     verdict = judge(with_database(healthy(), constraints=["node.id==id-m3"], labels={"quorate.swarm.hold": hold}))
     assert named(verdict) == [("service_unpinned", "warning", "db"), ("hold_left", "warning", "m3")]
+
+
+def test_the_minimum_api_version_is_noted_if_a_service_mounts_the_socket() -> None:
+    client = database(mount={"Type": "bind", "Source": "/var/run/docker.sock", "Target": "/sock"})
+    verdict = judge(with_workloads(healthy(), [client], running("db", "m3")))
+    assert named(verdict) == [("old_clients_refused", "info", "blue")]
 
 
 def test_a_parked_service_is_reported() -> None:

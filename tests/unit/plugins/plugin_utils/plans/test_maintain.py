@@ -313,6 +313,16 @@ def test_no_swarm_gets_a_defect_by_an_upgrade() -> None:
     assert len(answer.nodes) == 5
 
 
+def test_an_upgrade_to_29_names_the_clients_of_the_socket_and_a_line_that_the_old_engine_accepts() -> None:
+    facts = {**packages(version="29.10.1"), "engine_setup": {"version": "28.5.2", "min_api_version": "1.24"}}
+    hosts = {"m1": {**facts, "engine_uses": {"proxy": {"mounts_socket": True}, "web": {}}}, "w1": facts}
+    answer = maintain.plan(play(three(), task_results={"packages": hosts}, tasks="", engine_version="29"))
+    assert order(answer) == [["m1"], ["w1"]]
+    (line,) = [line for line in answer.lines if line.startswith("WARNING: on m1, w1, engine 29.10.1 refuses")]
+    assert "may affect proxy." in line
+    assert line.endswith("Environment=DOCKER_MIN_API_VERSION=1.24")
+
+
 # -- meanwhile and afterwards ------------------------------------------------------------------------------------
 
 GOOD = {"changed": True}

@@ -1,0 +1,40 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How an engine is set up, and which parts of that a service relies on. Recovery points store both."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+
+@dataclasses.dataclass(frozen=True)
+class Limit:
+    soft: int
+    hard: int
+
+
+@dataclasses.dataclass(frozen=True)
+class EngineSetup:
+    version: str
+    min_api_version: str
+    image_store: str = ""  #: `classic` or `containerd`; empty if unknown
+    plugins: dict[str, str] = dataclasses.field(default_factory=dict)  #: the image of each enabled plugin, by its name
+    open_files: Limit | None = None  #: of a container that sets no limit; None if unknown
+    settings: dict[str, t.Any] | None = None  #: see host/public_settings.py; None if unknown
+
+
+@dataclasses.dataclass(frozen=True)
+class EngineUse:
+    """What a service takes from the engine of its node."""
+
+    node_ids: list[str] | None = None  #: the nodes on which it may run; None for all
+    mounts_socket: bool = False
+    registry: str = ""
+    drivers: list[str] = dataclasses.field(default_factory=list)  #: of its volumes and its log
+    labels: list[str] = dataclasses.field(default_factory=list)  #: names of the engine labels in its constraints
+    resources: list[str] = dataclasses.field(default_factory=list)  #: kinds of the generic resources that it reserves
+    overrides: list[str] = dataclasses.field(
+        default_factory=list
+    )  #: the engine's settings and ulimits that it replaces

@@ -61,6 +61,11 @@ options:
     suboptions:
       snapshot: {description: Its full ID., type: str, required: true}
       entry: {description: The file or directory at its top., type: str, default: data}
+      optional:
+        description: Restore it only where it is missing, and go on without it if it fails. A test restore ignores this.
+        type: bool
+        default: false
+        version_added: 1.3.0
       restore:
         description:
           - For a dump, the shell script that builds the files. It runs in a new container without a network, with the dump as

@@ -90,6 +90,17 @@ options:
         elements: str
         default: []
         version_added: 1.1.0
+  optional_paths:
+    description:
+      - Small files and directories to store after everything else, without a pause.
+      - One that is too large or cannot be stored only causes a note.
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.3.0
+    suboptions:
+      source: {description: The path on this host., type: str, required: true}
+      excludes: {description: "As O(groups[].data[].excludes).", type: list, elements: str, default: []}
   images:
     description: IDs of the images to store.
     type: list
@@ -250,8 +261,10 @@ GROUP: dict[str, t.Any] = {
     "fallback": {"type": "bool", "default": False},
     "targets": {"type": "list", "elements": "str", "default": []},
 }
+OPTIONAL_PATH: dict[str, t.Any] = {"source": DATA["source"], "excludes": DATA["excludes"]}
 ARGUMENTS: dict[str, t.Any] = {
     "groups": {"type": "list", "elements": "dict", "default": [], "options": GROUP},
+    "optional_paths": {"type": "list", "elements": "dict", "default": [], "options": OPTIONAL_PATH},
     "images": {"type": "list", "elements": "str", "default": []},
     "optional_images": {"type": "list", "elements": "str", "default": []},
     "tags": {"type": "list", "elements": "str", "default": []},

@@ -165,6 +165,10 @@ class History:
         return storing.store(catalog, new.manifest(), None, self.staging, sheet_of=self.sheet_of, takes_all=takes_all)
 
     def _upload(self, node, step, fails):
+        for source in (path.source for path in step.optional_paths if path.source not in fails):
+            if own := self.data[node].get(source):
+                snapshot = self.volumes.add(step.tags, {"content": own.content})
+                yield {**stored(source, node, "live"), "size": own.size, "snapshot": snapshot}
         for method, data in (
             (group.method, each) for group in step.groups for each in group.data if each.source not in fails
         ):

@@ -41,6 +41,11 @@ class Download:
         return ", ".join(str(staging.location) for staging in self.stagings)
 
     @property
+    def is_optional(self) -> bool:
+        """Whether it replaces nothing, and fails nothing else."""
+        return bool(self.snapshot.get("optional"))
+
+    @property
     def parts(self) -> list[Staging]:
         return [*self.stagings, *self.mounts]
 

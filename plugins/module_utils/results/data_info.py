@@ -12,6 +12,7 @@ from ..data.lock import Holder
 from ..engine.activity import Activity
 from ..engine.host_storage import HostStorage
 from ..engine.model import Task
+from ..engine.stray_labels import StrayLabel
 
 
 @dataclasses.dataclass(frozen=True)
@@ -31,6 +32,23 @@ class StandaloneWriter:
     container: str
     volume: str  #: empty for a bind mount
     path: str  #: without symbolic links
+
+
+@dataclasses.dataclass(frozen=True)
+class StandaloneContainer:
+    name: str
+    image: str
+    mounts: list[ContainerMount]
+
+
+@dataclasses.dataclass(frozen=True, order=True)
+class ContainerMount:
+    source: str  #: the name of a volume, or a path of the host
+    target: str
+    read_only: bool
+
+    def __str__(self) -> str:
+        return f"{self.source}:{self.target}{':ro' if self.read_only else ''}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,6 +103,7 @@ class ServiceDataInfo:
     may_change_nodes: bool = False  #: whether it is a declared job or a presumed one-shot job
     revision: Revision = Revision()
     has_just_crashed: bool = False  #: whether it may be running only between two crashes
+    stray_labels: list[StrayLabel] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -101,4 +120,8 @@ class DataInfo:
     storage: HostStorage | None = None
     #: The remote (data/network.py) of each network volume by its name, and of each network file system by its mount point.
     remotes: dict[str, str] = dataclasses.field(default_factory=dict)
+    #: For each read-only bind mount of a task's container, why it is backed up only by name; empty if it needs none.
+    read_only_paths: dict[str, str] = dataclasses.field(default_factory=dict)
+    standalone: list[StandaloneContainer] = dataclasses.field(default_factory=list)  #: those that are started
+    postgresql_volumes: list[str] = dataclasses.field(default_factory=list)
     anonymous_mounts: list[AnonymousMount] = dataclasses.field(default_factory=list)

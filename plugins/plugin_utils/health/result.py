@@ -87,6 +87,7 @@ class VolumeHealth:
     is_overlooked: bool  #: whether it is in use and could be backed up, and nobody has decided against that
     backup: LastBackup | None
     verification: LastVerification | None
+    is_optional: bool = False  #: whether it is a read-only bind mount, whose lack of a backup is no finding
 
     def __str__(self) -> str:
         return f"{self.kind} {self.source} on {self.hostname}"

@@ -28,6 +28,7 @@ def volumes_of(selection: DataSelection, backups: SwarmBackups) -> list[VolumeHe
             source=item.data.source,
             services=sorted({use.service for use in item.uses}),
             skipped=selection.why_skipped(item),
+            is_optional=selection.is_optional(item),
             is_overlooked=_is_overlooked(selection, item),
             backup=_last_backup(selection, item, backups),
             verification=_last_verification(selection, item, backups),

@@ -41,6 +41,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.node_ste
     plan_lines,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.pause_victims import pause_victims
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.selection_lines import selection_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import suspect_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
@@ -51,6 +52,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
     StoredPoint,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.oversights import label_notes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import point_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import HostSettings
@@ -147,7 +149,7 @@ def _new_points(play: Play, run: Run, began: float) -> list[NewPoint]:
 def _opened_points(play: Play) -> list[NewPoint]:
     """Those of the planned points whose repository is open."""
     planned, opened = play.required("plan", BackupDataPlan), play.outcomes("opened", object)
-    points = _new_points(play, planned.run, planned.decided_at)
+    points = (point for point in _new_points(play, planned.run, planned.decided_at) if not point.is_empty)
     return [each for each in points if each.manager in planned.managers and opened[each.manager].succeeded]
 
 
@@ -172,7 +174,8 @@ def plan(play: Play) -> BackupDataPlan:
     if all(point.is_empty for point in points):
         remedy = f"Add the label {BACKUP}=true to services, or set swarm_data_select, as in -e swarm_data_select=all"
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
-        reasons = "; ".join([*_unmatched(points), *skipped])
+        labels = [note for point in points for note in label_notes(point.selection.swarm)]
+        reasons = "; ".join([*_unmatched(points), *labels, *skipped])
         raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
     decided = BackupDataPlan(managers={}, directory=point_directory(play.shared.swarm_backup_directory), run=run)
     for point in (each for each in points if not each.is_empty):
@@ -373,6 +376,7 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *_failed_during_pauses(play, new),
     ]
     summary.lines += [warning(note) for note in notes]
+    summary.lines += selection_lines(new, point)
     if stored.removed:
         summary.lines.append(f"Removed older recovery points: {', '.join(stored.removed)}")
     summary.lines += stored.retention_lines

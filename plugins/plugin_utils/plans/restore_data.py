@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
@@ -29,7 +30,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage, point_id
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import (
+    CopyChoice,
+    optional_copies_of,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_restore import (
     ImageRestore,
     current_image,
@@ -40,6 +44,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_re
     ATTEMPTED,
     LiveRestore,
     ServiceStep,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import (
+    OptionalTargets,
+    has_only_optional,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps, RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
@@ -185,7 +193,8 @@ def plan(play: Play) -> RestoreDataPlan:
     succession = Succession.of(point.nodes, swarm.swarm.infos, options.nodes, "restore_data_nodes")
     alone, (named, of_images) = ImageRestore(swarm, point, succession), parse_request(options.restore_data)
     of_images += filter(alone.has_only_images, named)
-    named = [each for each in named if not alone.has_only_images(each)]
+    requested = named
+    named = [name for name in named if not (alone.has_only_images(name) or has_only_optional(name, point, swarm))]
     choice, omitted_nodes = CopyChoice(point, play.shared.swarm_data_from), succession.given - succession.hosts.keys()
     selected, reminders = choice.selected(named, omitted_nodes, ATTEMPTED), []
     if selected and not options.network:
@@ -210,6 +219,13 @@ def plan(play: Play) -> RestoreDataPlan:
     identifier = kept.point_id(stopped.values())
     if targets:
         _refuse_mixtures(_unfinished(play.outcomes("staged", DataRestoreResult), swarm), identifier, targets)
+    node_ids = {host: node_id for node_id, host in swarm.hosts.items()}
+    optional = OptionalTargets(point, succession, node_ids, choice, targets)
+    missing = [] if undo else optional.in_running_swarm(swarm, requested, steps)
+    if not (named or of_images or missing):
+        cause = "the recovery point has only read-only bind mounts of that name, and none of them is missing"
+        paths = ",".join(sorted({copy.source for copy in optional_copies_of(requested, point)}))
+        raise Refused(ATTEMPTED, cause, f"To replace them, use -e restore_data={shlex.quote(paths)}")
     lines = [] if undo else point_lines(play, chosen, [each.copy for each in targets])
     reminders += live.scaled_down_lines()
     reminders += abandoned_undos((each.spec for each in stopped.values()), undo)
@@ -226,7 +242,7 @@ def plan(play: Play) -> RestoreDataPlan:
     lines += [warning(f"service {name} stays stopped until its own restore is run again") for name in others]
     images = [*_images_for(swarm, point, targets), *alone.images]
     environments = {name: service.facts.environment for name, service in swarm.services.items()}
-    by_host = restoring.host_steps(play, point, targets, images, ATTEMPTED, environments)
+    by_host = restoring.host_steps(play, point, [*targets, *missing], images, ATTEMPTED, environments)
     for own in by_host.values() if undo else ():
         own.origins = dict.fromkeys(own.origins, f"as it was before the restore {undo}")
         own.partial = []  # only the hosts know what the stored data excludes
@@ -304,6 +320,8 @@ def ask(play: Play) -> Plan:
     if planned.in_place:
         source = f"from before the restore {planned.undo}" if planned.undo else f"of recovery point {planned.point}"
         intent = f"The restore will stop the services, store their current data in the repository, and OVERWRITE it with that {source}."
+    if all(snapshot.optional for steps in planned.steps.values() for snapshot in steps.snapshots):
+        intent = "What is missing will be restored. No data will be replaced."
     if not any(each.snapshots for each in planned.steps.values()):
         intent = "The saved images will be loaded where they are missing. No data will be changed."
     return Plan(lines=[*planned.description, *checked.lines], intent=intent)
@@ -417,6 +435,10 @@ def report(play: Play) -> Plan:
     elif checked := play.outcome("applications", ApplicationsPlan).value:
         summary.failures += checked.failures
     results = {host: outcome.value for host, outcome in play.outcomes(_last_move(play), DataRestoreResult).items()}
+    if all(steps.has_only_optional_paths for steps in planned.steps.values()):
+        for host, result in results.items():
+            if result is None or any(data.action == "failed" for data in result.data):
+                summary.failures.append(f"{host} did not get all its missing files, see above.")
     set_aside = {
         host: [each.set_aside for each in result.data if each.set_aside] for host, result in results.items() if result
     }

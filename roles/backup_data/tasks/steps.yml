@@ -21,7 +21,7 @@
   register: __backup_data_plan
   run_once: true
 
-- name: Look for the bind mounts of services without a task
+- name: Look for the selected paths that no task mounts
   quorate.swarm.swarm_storage_info:
     paths: "{{ __backup_data_plan.searches[inventory_hostname] }}"
   register: __backup_data_searched
@@ -73,6 +73,7 @@
     groups: "{{ __backup_data_transfers.steps[inventory_hostname].groups }}"
     images: "{{ __backup_data_transfers.steps[inventory_hostname].images }}"
     optional_images: "{{ __backup_data_transfers.steps[inventory_hostname].optional_images }}"
+    optional_paths: "{{ __backup_data_transfers.steps[inventory_hostname].optional_paths }}"
     tags: "{{ __backup_data_transfers.steps[inventory_hostname].tags }}"
     private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
     time_limit: "{{ lookup('quorate.swarm.setting', 'backup_data_time_limit') }}"

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import stat
 import typing as t
 from pathlib import Path
@@ -18,6 +19,7 @@ from ...data.lineage import write_lineage
 from ...data.locations import Location, Volumes
 from ...data.lock import hold_data_lock
 from ...data.network import SERVER_ENTRIES
+from ...data.optional_paths import why_unfit
 from ...data.parent_directories import describe_parents
 from ...data.private import PrivatePlaces, stray_secret
 from ...data.repository import STREAM, DataSnapshot
@@ -110,6 +112,32 @@ class DataBackup:
                 with self._record_failure(), self._steps.step(f"store image {image[:19]}"):
                     self._store_image(image)
         self._store_groups(large)
+        self._store_optional_paths()
+
+    def _store_optional_paths(self) -> None:
+        pending = [] if self._host.check else list(self._params["optional_paths"])
+        while pending:
+            size = self._uploads.at_once if self._result.stored else 1
+            with self._steps.step("store read-only bind mounts"):
+                running = [run_in_background(functools.partial(self._upload_optional, path)) for path in pending[:size]]
+                for given, future in zip(pending, running):
+                    try:
+                        with _name_data_in_errors([given["source"]]):
+                            self._record_files("live", [future.result()])
+                    except SwarmError as error:
+                        self._result.notes.append(f"A read-only bind mount was left out. {error}")
+            del pending[:size]
+
+    def _upload_optional(self, given: Json) -> FileBackupOutcome:
+        if reason := why_unfit(given["source"]):
+            remedy = "Check the path, and list it in swarm_data_select or swarm_disposable_volumes"
+            raise Refused(f"back up {given['source']}", reason, remedy)
+        data = {**given, "kind": "bind mount", "lineage": "", "chosen": False}
+        (item,) = self._items({"method": "live", "data": [data]})
+        path = item.location.path
+        created = moment_text()
+        snapshot = self._uploads.repository(item, item.allocated).store_tree(path, is_live=True, excludes=item.excludes)
+        return FileBackupOutcome(item, created, snapshot, path.name)
 
     def _store_groups(self, groups: t.Iterable[_UploadGroup]) -> None:
         for group in groups:

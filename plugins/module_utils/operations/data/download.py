@@ -27,6 +27,7 @@ from ...parsing.excludes import Excludes
 _SNAPSHOT: dict[str, t.Any] = {
     "snapshot": {"type": "str", "required": True},
     "entry": {"type": "str", "default": "data"},
+    "optional": {"type": "bool", "default": False},
     "restore": {"type": "str", "default": ""},
     "image": {"type": "str", "default": ""},
     "user": {"type": "str", "default": ""},

@@ -6,15 +6,17 @@
 from __future__ import annotations
 
 import contextlib
+import glob
 import itertools
 import os
 import typing as t
 from pathlib import Path
 
-from ...data.locations import ANONYMOUS, is_started, service_of
+from ...data.locations import ANONYMOUS, is_started, is_system_mount, name_of, service_of
+from ...data.optional_paths import why_unfit
 from ...data.trees import entry_sizes
 from ...encoding import Json
-from ...results.data_info import AnonymousMount, VolumeInfo
+from ...results.data_info import AnonymousMount, ContainerMount, StandaloneContainer, VolumeInfo
 
 _MOST_MEASURED_ENTRIES = 20_000
 
@@ -33,3 +35,33 @@ def anonymous_mounts(
                 with contextlib.suppress(OSError):
                     if size := sum(itertools.islice(sizes, _MOST_MEASURED_ENTRIES)):
                         yield AnonymousMount(service_of(container), mount["Name"], str(target), size)
+
+
+def read_only_paths(containers: t.Iterable[Json], root: Path) -> dict[str, str]:
+    """Examine the read-only bind mounts of tasks."""
+    sources = set()
+    for container in filter(service_of, containers):
+        for mount in container.get("Mounts") or ():
+            if mount["Type"] == "bind" and not mount.get("RW") and not is_system_mount(mount, root):
+                sources.add(os.path.normpath(mount["Source"]))
+    return {source: why_unfit(source) for source in sorted(sources)}
+
+
+def standalone_containers(containers: t.Iterable[Json]) -> t.Iterator[StandaloneContainer]:
+    """Describe the started containers that belong to no service. Their commands and variables may be secret."""
+    for container in sorted(filter(is_started, containers), key=name_of):
+        if not service_of(container):
+            mounts = [
+                ContainerMount(mount.get("Name") or mount["Source"], mount.get("Destination", ""), not mount.get("RW"))
+                for mount in container.get("Mounts") or ()
+                if mount["Type"] in ("bind", "volume")
+            ]
+            yield StandaloneContainer(name_of(container), container.get("Image", ""), sorted(mounts))
+
+
+def postgresql_volumes(volumes: t.Iterable[VolumeInfo]) -> t.Iterator[str]:
+    """The volumes in use that have a PostgreSQL cluster in one of the usual places."""
+    places = ("", "data", "pgdata", "[1-9][0-9]/docker")
+    for volume in (volume for volume in volumes if volume.path and volume.containers):
+        if any(glob.glob(os.path.join(glob.escape(volume.path), place, "PG_VERSION")) for place in places):
+            yield volume.name

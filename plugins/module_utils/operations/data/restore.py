@@ -52,6 +52,10 @@ def restore_data(host: Host) -> DataRestoreResult:
         return _DataRestore(host).run()
 
 
+def _is_optional(item: Download | str) -> bool:
+    return isinstance(item, Download) and item.is_optional
+
+
 class _DataRestore:
     """One run of swarm_data_restore, under the data lock."""
 
@@ -98,6 +102,7 @@ class _DataRestore:
         self._choose()
         stray_notes = list(self._stray_notes())
         with self._steps.step("check"):
+            self._check_optional()
             self._check()
         replaced = {staging for staging in self._stagings if self._has_previous_data(staging)}
         unregistered = self._unregistered()
@@ -140,6 +145,11 @@ class _DataRestore:
         return [staging for stagings in self._wanted.values() for staging in stagings]
 
     @property
+    def _exclusive(self) -> list[Staging]:
+        """The places that no container may use. A container keeps running on a mounted file that was deleted."""
+        return [staging for download, own in self._wanted.items() if not download.is_optional for staging in own]
+
+    @property
     def _missing(self) -> list[Download]:
         """The requested downloads that no earlier run has completed.
 
@@ -171,6 +181,10 @@ class _DataRestore:
             )
 
         for download in self._layout.downloads:
+            if download.is_optional:
+                if self._is_absent(download, in_use):
+                    self._wanted[download] = download.stagings
+                continue
             stagings = [*download.stagings, *(mount for mount in download.mounts if not is_occupied(mount))]
             deciding = stagings
             if all(staging.is_ready for staging in stagings):  # what an interrupted run has moved has not survived
@@ -186,16 +200,45 @@ class _DataRestore:
         if self._volumes.is_engine_up:
             self._images = {image_name(each): each for each in self._params["images"] if self._downloader.lacks(each)}
 
+    def _is_absent(self, download: Download, in_use: t.Container[Staging]) -> bool:
+        """Whether this host lacks an optional copy. In a running swarm, an empty file may be what its owner wants."""
+        staging = download.stagings[0]
+        if not os.path.lexists(staging.location.path) or staging.is_half_moved:
+            return True
+        if self._replaces and staging.is_in_place:
+            return bool(self._params["resume"])
+        if self._replaces:  # the download of an inner copy has created the directory
+            return bool(staging.holes) and staging.is_ready and not staging.has_content
+        return bool(download.snapshot["data"][0]["size"]) and not (staging.has_content or staging in in_use)
+
     def _choose_overwrites(self) -> None:
         """Choose the copies to restore in place.
 
         Empty locations and finished downloads are restored normally, because that needs no extra space.
         """
         missing = self._missing
-        for download in (each for each in self._wanted if not obstacle_of(each)):
+        for download in (each for each in self._wanted if not each.is_optional and not obstacle_of(each)):
             overwrite, staging = Overwrite(self._host, self._volumes, self._downloader, download), download.stagings[0]
             if staging.is_taken or (staging.has_content if download in missing else overwrite.undo_id):
                 self._overwrites[download] = overwrite
+
+    def _check_optional(self) -> None:
+        """Give up the optional downloads rather than let them raise an obstacle of the whole host."""
+        missing = self._missing
+        optional = [download for download in missing if download.is_optional]
+        if not optional:
+            return
+        try:
+            if self._params["state"] in ("saved", "moved"):
+                raise Refused(_ATTEMPTED, "the download is missing", "Run again")
+            if not self._volumes.is_engine_up:
+                raise Refused(_ATTEMPTED, "the engine of this host is down", "Run quorate.swarm.restore_data later")
+            if optional == missing:
+                self._downloader.repository.require_open()
+            self._checks.require_room([download for download in missing if download not in self._overwrites], [], {})
+        except SwarmError as error:
+            for download in optional:
+                self._fail(download, error)
 
     def _check(self) -> None:
         """Report all obstacles before anything is changed. With keep_going, an obstacle to one item fails only that item."""
@@ -207,7 +250,7 @@ class _DataRestore:
             names = ", ".join(map(str, self._wanted))
             raise Refused(f"restore {names}", "the engine of this host is down", self._checks.start_remedy())
         obstacles = Obstacles(_ATTEMPTED)
-        unreserved = [staging for staging in self._stagings if self._replaces or staging not in self._reserved]
+        unreserved = [staging for staging in self._exclusive if self._replaces or staging not in self._reserved]
         obstacles.add(*self._checks.in_use(unreserved))
         for download in missing:
             obstacles.add(*unfinished_moves(download, is_in_place=download in self._overwrites))
@@ -228,7 +271,7 @@ class _DataRestore:
             except Refused as error:
                 self._fail(download, error)
         if not self._params["keep_going"]:
-            obstacles.add(*self._problems.values())
+            obstacles.add(*(error for item, error in self._problems.items() if not _is_optional(item)))
         with obstacles.collect():
             reused = {each: self._overwrites[each].reusable_bytes for each in self._missing if each in self._overwrites}
             self._checks.require_room(self._missing, list(self._images.values()), reused)
@@ -244,7 +287,7 @@ class _DataRestore:
 
     def _go_on_without(self, item: Download | str, error: SwarmError) -> None:
         """Raise the error of one item, unless keep_going is set and the engine and the repository still answer."""
-        if not self._params["keep_going"]:
+        if not self._params["keep_going"] and not _is_optional(item):
             raise error
         self._host.engine.version()
         self._downloader.repository.require_open()
@@ -330,11 +373,12 @@ class _DataRestore:
                 self._used_by[download] = names
 
     def _put_in_place(self) -> None:
-        stagings = self._stagings
-        require_unused(self._volumes, stagings, replaces=self._replaces, timeout=self._params["wait_timeout"])
+        exclusive = self._exclusive
+        require_unused(self._volumes, exclusive, replaces=self._replaces, timeout=self._params["wait_timeout"])
         with self._steps.step("move into place"), uninterrupted():
-            for staging in sorted(stagings, key=lambda each: each.location.path):  # an outer one first
-                require_unused(self._volumes, [staging], replaces=self._replaces, timeout=0)  # a deployment is quick
+            for staging in sorted(self._stagings, key=lambda each: each.location.path):  # an outer one first
+                if staging in exclusive:  # a deployment is quick
+                    require_unused(self._volumes, [staging], replaces=self._replaces, timeout=0)
                 staging.put_in_place()
 
     def _unregistered(self) -> list[RestoreDestination]:

@@ -27,10 +27,11 @@ from ...engine.placement import REPLACED
 from ...engine.purpose import is_declared_job
 from ...engine.running_tasks import by_service, has_just_crashed
 from ...engine.storage import BACKUP, bound_path
+from ...engine.stray_labels import stray_labels
 from ...results.data_info import DataInfo, ImageInfo, Replica, Revision, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
 from ..recovery.read_storage import storage_of
-from .mount_survey import anonymous_mounts
+from .mount_survey import anonymous_mounts, postgresql_volumes, read_only_paths, standalone_containers
 
 
 def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
@@ -56,6 +57,9 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
         writers=list(_standalone_writers(containers, root)),
         anonymous_mounts=list(anonymous_mounts(containers, volumes, root)),
+        read_only_paths=read_only_paths(containers, root),
+        standalone=list(standalone_containers(containers)),
+        postgresql_volumes=list(postgresql_volumes(volumes)),
         lock=holder(),
         remotes=remotes(volumes_of(engine)),
         storage=storage_of(engine, root),
@@ -135,6 +139,7 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
         runs_to_completion=runs_to_completion(service["Spec"], history),
         may_change_nodes=is_declared_job(service["Spec"]) or is_presumed_one_shot(service["Spec"], history),
         has_just_crashed=has_just_crashed(history),
+        stray_labels=list(stray_labels(service["Spec"])),
         revision=Revision(
             spec=_digest({name: value for name, value in container.items() if name != "Secrets"}),
             secrets=_digest(sorted(secret.get("SecretID", "") for secret in container.get("Secrets") or ())),

@@ -62,7 +62,9 @@ def ledger_of(points: t.Iterable[Point]) -> Ledger:
             known[copy.lineage] = KnownData(
                 copy.lineage, copy.kind, copy.source, copy.node_id, hostname, claims, is_marked=False
             )
-    return Ledger(list(known.values()), sorted(images), ledger.given_up, [] if without else ledger.bare_nodes)
+    return Ledger(
+        list(known.values()), sorted(images), ledger.given_up, [] if without else ledger.bare_nodes, ledger.optional
+    )
 
 
 @dataclasses.dataclass(frozen=True)

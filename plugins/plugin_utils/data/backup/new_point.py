@@ -18,6 +18,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.coverage import with_coverage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.optional_copies import (
+    optional_copies,
+    with_optional,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_needs import needs_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import Suspects
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
@@ -65,10 +69,11 @@ class NewPoint:
     @functools.cached_property
     def comparison(self) -> LedgerComparison:
         """The comparison with the swarm's ledger. The repository must have been opened."""
-        return LedgerComparison(self.selection, self._ledger, self._give_up, self.id)
+        return LedgerComparison(self.selection, self.ledger, self._give_up, self.id)
 
     @property
-    def _ledger(self) -> Ledger:
+    def ledger(self) -> Ledger:
+        """That of the previous point."""
         return self._opened.ledgers[self.cluster_id] if self._opened else Ledger()
 
     @functools.cached_property
@@ -87,12 +92,14 @@ class NewPoint:
     def is_empty(self) -> bool:
         """Whether nothing is selected, not even data that is missing."""
         failures = self.selection.failures or self.selection.doubtful_nodes or self.images.failures or self._conflicts
-        return not (self.busy_nodes or failures or self.selection.has_selected_mounts)
+        may_find_data = self._swarm.host_paths and not self._swarm.has_searched
+        return not (self.busy_nodes or failures or may_find_data or self.selection.has_selected_mounts)
 
     @property
     def busy_nodes(self) -> list[str]:
         """The IDs of the nodes that have something to store."""
-        return [each for each in self._swarm.facts if each in self.selection.groups or self.images_from(each)]
+        with_data = {*self.selection.groups, *(item.node.id for item in self.selection.optional)}
+        return [node_id for node_id in self._swarm.facts if node_id in with_data or self.images_from(node_id)]
 
     def images_from(self, node_id: str) -> list[str]:
         return [image.id for image in self.images.images.values() if image.node_ids[0] == node_id]
@@ -106,7 +113,10 @@ class NewPoint:
     def manifest(self) -> Point:
         archive, archive_failures = self._archive()
         copies, images = list(self._copies()), list(self._saved_images())
-        used = {use.service for copy in copies for use in copy.uses}.union(*(image.services for image in images))
+        optional = list(optional_copies(self.selection, self.results))
+        used = {use.service for copy in (*copies, *optional) for use in copy.uses}.union(
+            *(image.services for image in images)
+        )
         nodes = (node for node in self._swarm.nodes.values() if node.id in self._swarm.hosts or node.state == "ready")
         ledger = self.comparison.next_ledger(
             {(copy.node_id, copy.data) for copy in copies},
@@ -132,10 +142,11 @@ class NewPoint:
                 *self.images.failures,
                 *self._node_failures(copies, images),
             ],
-            ledger=with_coverage(ledger, self._ledger, self.selection, self.comparison, self.id, self._days),
+            ledger=with_coverage(ledger, self.ledger, self.selection, self.comparison, self.id, self._days),
             revisions={
                 name: service.facts.revision for name, service in self._swarm.services.items() if service.mounts
             },
+            standalone={key: facts.standalone for key, facts in self._swarm.facts.items() if facts.standalone},
             bind_sources=list(dict.fromkeys(self._bind_sources())),
             needs=needs_of(self.selection, self.comparison),
             engines=dict(self._engines()),
@@ -148,7 +159,8 @@ class NewPoint:
             ),
         )
         review = self._opened.reviews.get(self.cluster_id, Review()) if self._opened else Review()
-        return Suspects(self.selection, self.comparison, review).marked(point, self._give_up, self._days)
+        point = Suspects(self.selection, self.comparison, review).marked(point, self._give_up, self._days)
+        return with_optional(point, optional, self.ledger, self.selection, self._days)
 
     def _engines(self) -> t.Iterator[tuple[str, EngineSetup]]:
         for node_id, host in self._swarm.hosts.items():
@@ -201,8 +213,20 @@ class NewPoint:
             if found := next((each for each in self.results[image.node_ids[0]].images if each.id == image.id), None):
                 yield dataclasses.replace(image, snapshot=found.snapshot, size=found.size)
 
-    def _node_failures(self, copies: t.Sequence[Copy], images: t.Sequence[SavedImage]) -> t.Iterator[str]:
+    def _has_required_work(self, node_id: str) -> bool:
+        return node_id in self.selection.groups or bool(self.images_from(node_id))
+
+    @property
+    def optional_notes(self) -> t.Iterator[str]:
+        """The failures of the nodes that had only optional work. They leave the point complete."""
         for node_id in self.busy_nodes:
+            host = self._swarm.hosts[node_id]
+            cause = self._play.outcome("saved", object, host).cause
+            if cause and not self._has_required_work(node_id):
+                yield f"The read-only bind mounts of {host} were left out: {cause}"
+
+    def _node_failures(self, copies: t.Sequence[Copy], images: t.Sequence[SavedImage]) -> t.Iterator[str]:
+        for node_id in filter(self._has_required_work, self.busy_nodes):
             host = self._swarm.hosts[node_id]
             stored = {copy.data for copy in copies if copy.node_id == node_id}
             wanted = (data for group in self.selection.groups.get(node_id, ()) for data in group.data)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import itertools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
@@ -23,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 
 _METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
 _BRIEF_METHODS = {"pause": "paused", "dump": "dumped", "live": "LIVE"}
+_READ_ONLY = "read-only"
 #: With more copies than this, the brief report has one row for the ordinary copies of each node.
 _MOST_ROWS = 8
 
@@ -48,6 +48,12 @@ class GroupStep:
 
 
 @dataclasses.dataclass(frozen=True)
+class OptionalPathStep:
+    source: str
+    excludes: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
 class NodeBackupStep:
     """The options of swarm_data_backup on one host."""
 
@@ -56,6 +62,7 @@ class NodeBackupStep:
     images: list[str]
     private_paths: list[str]
     optional_images: list[str]
+    optional_paths: list[OptionalPathStep]
 
 
 def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
@@ -66,8 +73,15 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
         host, groups = swarm.hosts[node_id], list(_group_steps(point, node_id))
         images = point.images_from(node_id)
         optional = [each for each in images if point.images.selected.isdisjoint(point.images.images[each].services)]
-        steps[host] = NodeBackupStep(tags, groups, images, swarm.archive_directories(host), optional)
+        steps[host] = NodeBackupStep(
+            tags, groups, images, swarm.archive_directories(host), optional, _optional_paths(point, node_id)
+        )
     return steps
+
+
+def _optional_paths(point: NewPoint, node_id: str) -> list[OptionalPathStep]:
+    items = (item for item in point.selection.optional if item.node.id == node_id)
+    return [OptionalPathStep(item.data.source, point.selection.excludes[item.key]) for item in items]
 
 
 def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
@@ -100,6 +114,9 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
             for data in group.data:
                 if patterns := point.selection.excludes[node_id, data]:
                     yield f"{hosts[node_id]}: will exclude {', '.join(patterns)} from {data}"
+    for item in point.selection.optional:
+        row = {"NODE": hosts[item.node.id], "METHOD": _READ_ONLY, "WILL BACK UP": str(item.data)}
+        yield with_brief(f"{hosts[item.node.id]}: will back up {item.data} ({_READ_ONLY})", row)
     for host, paths in point.selection.searches.items():
         yield f"{host}: will look for {', '.join(paths)}, and back up what it finds"
     for image in point.images.images.values():
@@ -109,8 +126,10 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
 def copy_lines(point: Point, is_unpaused: t.Callable[[Copy], bool]) -> list[str]:
     """A line for each copy. One with a remark, such as SUSPECT, always has its own row in the brief report."""
     lines = []
-    for node_id, group in itertools.groupby(point.copies, lambda copy: copy.node_id):
-        copies = list(group)
+    by_node = collections.defaultdict(list)
+    for copy in point.copies:
+        by_node[copy.node_id].append(copy)
+    for node_id, copies in by_node.items():
         ordinary = [copy for copy in copies if not _remarks(point, copy)] if len(point.copies) > _MOST_ROWS else []
         for copy in copies:
             line = copy_line(point, copy, is_unpaused=is_unpaused(copy))
@@ -131,7 +150,7 @@ def _row(node: str, data: str, size: str, method: str) -> Row:
 def _shared_row(node: str, copies: t.Sequence[Copy], is_unpaused: t.Callable[[Copy], bool]) -> Row:
     kinds = collections.Counter(copy.kind for copy in copies)
     methods = collections.Counter(
-        "without a pause" if is_unpaused(copy) else _BRIEF_METHODS[copy.method] for copy in copies
+        "without a pause" if copy.is_optional or is_unpaused(copy) else _BRIEF_METHODS[copy.method] for copy in copies
     )
     method = ", ".join(f"{count} {name}" for name, count in methods.items())
     if partial := sum(bool(copy.excludes) for copy in copies):
@@ -147,7 +166,7 @@ def copy_line(point: Point, copy: Copy, *, is_unpaused: bool = False) -> str:
 
 def _method(point: Point, copy: Copy, is_unpaused: bool) -> str:
     method = "consistent without a pause" if is_unpaused else _METHODS[copy.method]
-    return method + excluding(copy.excludes) + _remarks(point, copy)
+    return (_READ_ONLY if copy.is_optional else method) + excluding(copy.excludes) + _remarks(point, copy)
 
 
 def _remarks(point: Point, copy: Copy) -> str:

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs imp
     Needs,
     ServiceNeeds,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.read_only import belongs_to_system
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
@@ -75,6 +76,9 @@ def _add_mount(
             needs.dependencies.append(f"the storage of {item.data}")
             continue
         reason = selection.why_skipped(item)
+        if reason and use.read_only and belongs_to_system(swarm, item):
+            needs.dependencies.append(f"host path {item.data.source}")
+            continue
         must_exist = bool(storage.bound_path(storage.driver_of(mount)[1]))
         if is_path:
             must_exist = not (mount.get("BindOptions") or {}).get("CreateMountpoint") or use.read_only

@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import KnownData, Ledger
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network_storage import NETWORK_LINEAGE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 
 
 class SilentNodes:
@@ -22,6 +24,11 @@ class SilentNodes:
         self.bare = sorted(seen - _nodes_with_data(selection))
         self.failures: list[str] = []
         self.notes: list[str] = []
+        for known in ledger.data:
+            is_silent = known.node_id in swarm.nodes and known.node_id not in swarm.facts
+            if is_silent and known.source in swarm.named_paths and _is_unmounted(known, swarm):
+                why = swarm.why_unseen(known.node_id)
+                self.failures.append(f"Could not back up {known.source} of node {known.hostname}: {why}.")
         for node_id in selection.doubtful_nodes:
             hostname, why = swarm.nodes[node_id].hostname, swarm.why_unseen(node_id)
             # A working node that is not in the inventory would never be inspected again.
@@ -29,6 +36,12 @@ class SilentNodes:
                 self.notes.append(f"{hostname} had no data when a backup last saw it, and was left out: {why}")
             else:
                 self.failures.append(f"Could not back up the volumes of node {hostname}: {why}.")
+
+
+def _is_unmounted(known: KnownData, swarm: SwarmData) -> bool:
+    """Whether it is a host path, which no task reveals, and which no restore has brought to another node."""
+    is_elsewhere = known.lineage in swarm.recorded_lineages or known.lineage.startswith(NETWORK_LINEAGE)
+    return bool(known.coverage and not known.coverage.is_mounted) and not (known.is_retired or is_elsewhere)
 
 
 def _nodes_with_data(selection: DataSelection) -> set[str]:

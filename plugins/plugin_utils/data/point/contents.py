@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    OPTIONAL_LINEAGE,
     Copy,
     Flaw,
     Point,
@@ -32,7 +33,8 @@ def contents_of(point: Point, judgement: Judgement | None = None) -> Contents:
 
     Without a judgement, it has only the flaws that were known when the point was stored.
     """
-    remarks = [f"{_EXCLUDED}{copy.lineage}:{pattern}" for copy in point.copies for pattern in copy.excludes]
+    ordinary = (copy for copy in point.copies if not copy.is_optional)
+    remarks = [f"{_EXCLUDED}{copy.lineage}:{pattern}" for copy in ordinary for pattern in copy.excludes]
     judgement = judgement or Judgement()
     if (ARCHIVE, Flaw.FAILED) in judgement.hindsight(point.id):
         remarks.append(SUSPECT + ARCHIVE)
@@ -67,6 +69,8 @@ def describe(item: str, names: t.Mapping[str, str]) -> str:
     """An entry of the contents in words, given the names of lineages."""
     if item.startswith(IMAGE):
         return f"the image of {item.removeprefix(IMAGE)}"
+    if item.startswith(OPTIONAL_LINEAGE):
+        return "a read-only bind mount"
     return "the swarm's state" if item == ARCHIVE else names.get(item, "data that the swarm no longer has")
 
 

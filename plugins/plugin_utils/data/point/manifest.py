@@ -19,13 +19,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArc
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import StoredData
-from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Revision
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Revision, StandaloneContainer
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup, EngineUse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs import Needs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 VERSION = 2
 REVIEW_VERSION = 2
+#: Begins the lineage of an optional copy, so that retention knows it without reading a manifest.
+OPTIONAL_LINEAGE = "optional-"
+ANY_NODE = "*"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -79,6 +82,13 @@ class Copy(StoredData):
     is_drained: bool = False  #: whether release 1.2.0 took it for an emptied queue
     is_failing: bool = False  #: whether a service that writes to it was failing; false before release 1.3.0
     id_range: str = ""  #: that of its node (host/id_ranges.py); empty before release 1.2.0
+    #: Of an optional copy: the IDs of the nodes on which its services may start, or ANY_NODE. Empty if data ties them down.
+    eligible_nodes: list[str] = dataclasses.field(default_factory=list)
+
+    @property
+    def is_optional(self) -> bool:
+        """Whether it is of a read-only bind mount that nobody has named. It is restored only where it is missing."""
+        return self.lineage.startswith(OPTIONAL_LINEAGE)
 
     @property
     def data(self) -> LocalData:
@@ -196,6 +206,19 @@ class KnownData:
 
 
 @dataclasses.dataclass(frozen=True)
+class OptionalPath:
+    """A read-only bind mount whose newest optional copy a restore needs."""
+
+    lineage: str
+    source: str
+    node_id: str
+    point: str  #: the ID of the point with that copy
+    uses: list[Use]
+    selection: str  #: the digest of the variables that selected it
+    is_left_to_others: bool = False  #: whether the last backup had other variables
+
+
+@dataclasses.dataclass(frozen=True)
 class Ledger:
     """The cumulative record of the data in a swarm's points. Each backup checks the swarm against it, and updates it."""
 
@@ -204,6 +227,7 @@ class Ledger:
     given_up: list[str] = dataclasses.field(default_factory=list)  #: `SERVICE:SOURCE` of mounts that may lack data
     #: IDs of the nodes that had no data to back up when a backup last saw them.
     bare_nodes: list[str] = dataclasses.field(default_factory=list)
+    optional: list[OptionalPath] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -313,6 +337,8 @@ class Point:
     #: Of every service, by name; empty before release 1.3.0.
     image_origins: dict[str, ImageOrigin] = dataclasses.field(default_factory=dict)
     needs: Needs | None = None  #: None before release 1.3.0
+    #: The started standalone containers, by node ID; empty before release 1.3.0.
+    standalone: dict[str, list[StandaloneContainer]] = dataclasses.field(default_factory=dict)
 
     @classmethod
     def parse(cls, text: bytes, name: str) -> Point:

@@ -30,7 +30,7 @@ def reviewed(before: Review, point: Point, given_up: t.Container[str] = ()) -> R
     """The review after a point whose suspect copies are marked. The lineages of `given_up` start afresh."""
     baselines = dict(before.data)
     for copy in point.copies:
-        if copy.flaw in (Flaw.IN_TRANSIT, Flaw.SUBSTITUTE):  # its size says nothing about the data
+        if copy.is_optional or copy.flaw in (Flaw.IN_TRANSIT, Flaw.SUBSTITUTE):  # its size says nothing of a loss
             continue
         baseline = baselines.get(copy.lineage, CopyBaseline())
         if copy.lineage in given_up:

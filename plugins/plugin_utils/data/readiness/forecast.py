@@ -88,6 +88,8 @@ class _BlankRestore:
         self._passed_over = {newer.instead: newer.reason for newer in chosen.passed_over}
         known = self._point.ledger.data if self._point.ledger else ()
         self._coverage = {entry.lineage: entry.coverage for entry in known}
+        optional = self._point.ledger.optional if self._point.ledger else ()
+        self._unselected_paths = {path.lineage for path in optional if path.is_left_to_others}
 
     def _planned_copies(self) -> list[Copy]:
         planned = {step.snapshot for steps in self._plan.hosts.values() for step in steps.snapshots}
@@ -148,4 +150,5 @@ class _BlankRestore:
         """Whether the newest backup was a narrow one, and a wider one has stored the data recently."""
         coverage = self._coverage.get(copy.lineage)
         is_left_to_others = bool(coverage and coverage.unselected_since and not coverage.is_dropped)
+        is_left_to_others |= copy.lineage in self._unselected_paths
         return is_left_to_others and days_between(copy.point, self._point.id) <= _OTHER_SCHEDULE_DAYS

@@ -205,7 +205,7 @@ def _last_copies(catalog: Catalog, listing: RepositoryListing, ids: t.Container[
             yield f"{each.id} may have last copies. {error}"
             continue
         own, lost, last_good = contents_of(point, judgement), [], []
-        for copy in point.copies:
+        for copy in (copy for copy in point.copies if not copy.is_optional):
             covering = [one for one in others if covers(one, copy)]
             is_matched = any(SUSPECT + copy.lineage not in one for one in covering)
             kept = judgement.review.of(copy.lineage).kept

@@ -32,6 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    OPTIONAL_LINEAGE,
     Ledger,
     Point,
     created_of,
@@ -93,7 +94,7 @@ def judge(
     """
     ledger = new.ledger or Ledger()
     dropped = {data.lineage for data in ledger.data if data.is_retired or (data.coverage and data.coverage.is_dropped)}
-    images = {IMAGE + name for name in ledger.images}
+    current = {IMAGE + name for name in ledger.images} | {path.lineage for path in ledger.optional}
     holders: dict[str, dict[ListedPoint, Contents]] = collections.defaultdict(dict)
     for point in sorted(points, key=lambda each: each.id, reverse=True):
         for item in (each for each in points[point] if not each.startswith(REMARKS)):
@@ -104,8 +105,8 @@ def judge(
         baseline = judgement.review.of(item)
         if item in dropped:
             needed = dict.fromkeys(_needed(item, own, _NEWEST, baseline.failing_since), KeepReason.LAST)
-        elif item.startswith(IMAGE):
-            needed = _needed(item, own, _NEWEST, "") if item in images else {}
+        elif item.startswith((IMAGE, OPTIONAL_LINEAGE)):
+            needed = _needed(item, own, _NEWEST, "") if item in current else {}
         else:
             needed = _needed(item, own, rules, baseline.failing_since)
         for kept in baseline.kept:  # a repository that lacks that very point keeps the one before

@@ -85,6 +85,7 @@ class Composition:
             return current, set()
         if self._base.ledger:
             current.update(key for key, each in self._known.items() if self._is_needed(each))
+            current.update(path.lineage for path in self._base.ledger.optional)
             everything = set(self._known)
         else:
             current.update(self._current_without_ledger())
@@ -195,7 +196,12 @@ class Composition:
             and outer.is_network == inner.is_network
             and len(outer.path) <= len(inner.path)
         )
-        return is_newer and is_around and inner.path[len(outer.path) + 1 :] not in Excludes(outer.excludes)
+        return (
+            not outer.is_optional
+            and is_newer
+            and is_around
+            and inner.path[len(outer.path) + 1 :] not in Excludes(outer.excludes)
+        )
 
     def _newest(self, lineage: str) -> JudgedPoint:
         return next((point for point in self._points if lineage in point.copies), self._origins[lineage])

@@ -52,6 +52,9 @@ class CopyChoice:
             raise Refused(f"use {_FROM}", f"the recovery point has no copy of {source} from {node_name}", remedy)
         return found
 
+    def prefers(self, copy: Copy) -> bool:
+        return self._preferred.get(copy.data) is copy
+
     def _option_for(self, copy: Copy) -> str:
         return f"-e {_FROM}={copy.source}={self._point.hostname(copy.node_id)}"
 
@@ -69,7 +72,9 @@ class CopyChoice:
             left_out = [copy for copy in found if copy.node_id in omitted_nodes]
             remaining = self._without_stale([copy for copy in found if copy.node_id not in omitted_nodes])
             wanted.update(copy.snapshot for copy in (*left_out, *remaining))
-        paths_of = PathIndex((copy.path, copy) for copy in point.copies if not (copy.is_retired or copy.is_network))
+        paths_of = PathIndex(
+            (copy.path, copy) for copy in point.copies if not (copy.is_retired or copy.is_network or copy.is_optional)
+        )
         for copy in [each for each in point.copies if each.snapshot in wanted]:
             parts = (*paths_of.at(copy.path), *paths_of.below(copy.path))
             wanted.update(each.snapshot for each in parts if each.node_id == copy.node_id)
@@ -126,7 +131,7 @@ class CopyChoice:
 
         A copy is stale only if a task used another copy of that name; a standalone container's copy is not.
         """
-        preferred = [each for each in rivals if self._preferred.get(each.copy.data) is each.copy]
+        preferred = [each for each in rivals if self.prefers(each.copy)]
         current = [each for each in rivals if _is_used(each.copy) or each.copy.data not in in_use]
         if len(current) > 1 and not preferred:
             names = " and ".join(self._point.describe(each.copy) for each in current)
@@ -162,6 +167,12 @@ def has_copies(selector: Selector, point: Point) -> bool:
     return any(_selects(selector, point, copy) for copy in point.copies)
 
 
+def optional_copies_of(selectors: t.Sequence[Selector], point: Point) -> list[Copy]:
+    """The optional copies of the named services and directories."""
+    optional = (copy for copy in point.copies if copy.is_optional)
+    return [copy for copy in optional if any(_includes(selector, point, copy) for selector in selectors)]
+
+
 def matching_copies(selectors: t.Iterable[Selector], point: Point) -> list[Copy]:
     """The copies that a restore of these names takes by default."""
     named = (copy for selector in selectors for copy in _current(selector, point))
@@ -172,7 +183,7 @@ def named_copies(selector: Selector, point: Point, attempted: str) -> list[Copy]
     """The copies that the user's selection matches. Raises Refused if there is none."""
     found = _current(selector, point)
     if not found:
-        known = sorted({str(name) for copy in point.copies for name in _names_of(point, copy)})
+        known = sorted({str(name) for copy in point.copies if not copy.is_optional for name in _names_of(point, copy)})
         paths = sorted({copy.source for copy in point.copies if copy.kind != "volume"})
         cause = f"recovery point {point.id} has no data of {selector.text}"
         raise Refused(attempted, cause, f"It has: {', '.join([*known, *paths]) or 'nothing'}")
@@ -208,4 +219,9 @@ def _names_of(point: Point, copy: Copy) -> list[ObjectName]:
 
 
 def _selects(selector: Selector, point: Point, copy: Copy) -> bool:
+    """Only its exact path lets an optional copy replace anything."""
+    return selector.text == copy.source if copy.is_optional else _includes(selector, point, copy)
+
+
+def _includes(selector: Selector, point: Point, copy: Copy) -> bool:
     return selector.names_data(copy.data) or selector.selects_service(_names_of(point, copy))

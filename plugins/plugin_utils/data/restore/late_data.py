@@ -83,7 +83,8 @@ class LateData:
         for host, steps in hosts.items():
             checked = play.outcome("data_checked", DataRestoreResult, host).value or DataRestoreResult()
             missing = {each.source: each for each in checked.data if each.action in ("restored", "replaced")}
-            wanted = [each for each in steps.snapshots if all(data.source in missing for data in each.data)]
+            ordinary = (snapshot for snapshot in steps.snapshots if not snapshot.optional)
+            wanted = [each for each in ordinary if all(data.source in missing for data in each.data)]
             if guarded_mounts is None:
                 may_wait = [each for each in wanted if all(missing[data.source].was_postponed for data in each.data)]
             elif (

@@ -19,11 +19,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_data import DataMovedSinceBackup
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import OptionalTargets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
     Environments,
     HostSteps,
     RestoreTarget,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.standalone import recreation_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
@@ -64,7 +66,7 @@ class DataPlan:
         """Plan the copies and images for whose services, by name, `is_wanted` is true. Raises Refused."""
         point = chosen.point
         wanted: list[Copy] = [each for each in point.copies if is_wanted({use.service for use in each.uses})]
-        copies = [each for each in wanted if not each.is_network]
+        copies = [each for each in wanted if not (each.is_network or each.is_optional)]
         images: list[SavedImage] = [each for each in point.images if is_wanted(each.services)]
         choice, plan = CopyChoice(point, play.shared.swarm_data_from), cls()
         targets = choice.resolved(succession.targets(point, copies, node_ids), _ATTEMPTED)
@@ -72,18 +74,22 @@ class DataPlan:
         moved = DataMovedSinceBackup(
             point, targets, {host: info.facts.storage for host, info in play.infos.items() if info.facts.storage}
         )
-        targets, plan.outdated = moved.targets, moved.outdated
+        plan.outdated = moved.outdated
+        optional = OptionalTargets(point, succession, node_ids, choice, targets)
+        targets = [*moved.targets, *optional.in_lost_swarm([copy for copy in wanted if copy.is_optional])]
         plan.hosts = restoring.host_steps(
             play, point, targets, succession.image_hosts(images), _ATTEMPTED, environments
         )
         plan._add_bind_sources(point, succession, is_wanted)
         plan.lines = [
-            *point_lines(play, chosen, [each.copy for each in targets]),
+            *point_lines(play, chosen, list({id(target.copy): target.copy for target in targets}.values())),
             *(f"Not in the recovery point: {line}" for line in point.skipped),
             *_declaration_lines(point),
             *succession.left_out(point, copies),
             *choice.lines,
             *moved.lines,
+            *optional.lines,
+            *(recreation_lines(point, succession) if is_wanted(()) else ()),
             *restoring.network_lines(point, wanted),
             *(warning(image.limitation) for image in images if image.limitation),
         ]

@@ -50,6 +50,7 @@ class RestoreTarget:
     source: str  #: the name of the volume there, or its path
     is_current: bool = True  #: False if its tasks used another copy, which is restored too
     remote: str = ""  #: of the network storage that it replaces
+    is_optional: bool = False  #: whether it is restored only if it is missing, and its failure is only a warning
 
     @property
     def data(self) -> LocalData:
@@ -85,6 +86,7 @@ class SnapshotStep:
     image: str = ""
     user: str = ""
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
+    optional: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -113,6 +115,14 @@ class HostSteps:
     partial: list[str] = dataclasses.field(default_factory=list)  #: the names of the data whose copy excludes paths
     aliased: list[str] = dataclasses.field(default_factory=list)  #: of the data that may be mounted by another path
     older: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  #: older_data(), by the data's name
+
+    @property
+    def optional_paths(self) -> list[str]:
+        return [snapshot.data[0].source for snapshot in self.snapshots if snapshot.optional]
+
+    @property
+    def has_only_optional_paths(self) -> bool:
+        return bool(self.snapshots) and all(snapshot.optional for snapshot in self.snapshots) and not self.images
 
 
 def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: t.Mapping[str, str]) -> str:
@@ -149,8 +159,8 @@ def host_steps(
             cause = f"{point.describe(first)} and {point.describe(copy)} would both be restored on {target.host}"
             raise Refused(attempted, cause, "Map these nodes to different hosts, or one of them to none")
         by_snapshot[target.host, copy.snapshot].append(target)
-        details = f"{size_text(copy.size)}, {_ORIGINS[copy.method]} of {copy.created}"
-        if copy.method == "live":
+        details = f"{size_text(copy.size)}, {'copy' if copy.is_optional else _ORIGINS[copy.method]} of {copy.created}"
+        if copy.method == "live" and not copy.is_optional:
             details += ", which may be inconsistent"
         if path := bound_path(copy.options):
             details += f", bound to {path}"
@@ -216,7 +226,7 @@ def snapshot_step(
             selinux_label="" if each.remote else each.copy.selinux_label,
             options=each.copy.options,
             labels=each.copy.labels,
-            lineage="" if each.remote else each.copy.lineage,
+            lineage="" if each.remote or each.copy.is_optional else each.copy.lineage,
             network=bool(each.remote),
             chosen=each.is_current,
             excludes=each.copy.excludes,
@@ -225,7 +235,7 @@ def snapshot_step(
         for each in targets
     ]
     if not name:
-        return SnapshotStep(first.snapshot, first.entry, data)
+        return SnapshotStep(first.snapshot, first.entry, data, optional=targets[0].is_optional)
     command = restore_command(play, point, name, (environments or {}).get(name))
     if command.refusal:
         raise Refused(f"restore the dump of {point.describe(first)}", command.refusal)
@@ -279,6 +289,8 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
         outcome = play.outcome(name, DataRestoreResult, host)
         if outcome.value:
             add_result(described, host, own, outcome.value, is_done=is_done)
+        elif own.has_only_optional_paths:
+            described.lines.append(warning(f"{host} cannot get {', '.join(own.optional_paths)}: {outcome.cause}"))
         elif own.required_paths and not (own.snapshots or own.images):
             described.lines.append(warning(f"{host}: the sources of its bind mounts were not checked: {outcome.cause}"))
         else:
@@ -306,8 +318,12 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
             continue
         users = steps.users.get(name, [])
         subject = f"{name} of {', '.join(users)}" if users else name
-        reports.problems.append(f"{host}: {subject} {'was not' if is_done else 'cannot be'} restored. {data.problem}")
-        reports.without_data += users
+        problem = f"{host}: {subject} {'was not' if is_done else 'cannot be'} restored. {data.problem}"
+        if data.source in steps.optional_paths:
+            reports.lines.append(warning(problem))
+        else:
+            reports.problems.append(problem)
+            reports.without_data += users
     reports.lines += [prefixed(f"{host}: ", note) for note in result.notes]
     failed = [each.source for each in result.data if each.action == "failed"]
     for path in (each for each in result.missing_paths if not is_named(each, failed)):

@@ -31,6 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.hidden_
     find_hidden_volumes,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network_storage import readers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.read_only import ReadOnlyMounts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import (
     Selector,
@@ -79,7 +80,12 @@ class DataSelection:
         self.notes = [each.note for name, each in self.settings.items() if each.note and self.is_service_selected(name)]
         self.notes += map(_unprotected_note, self.unprotected_bind_mounts)
         self.doubtful_nodes: list[str] = []
-        self.failures = [*self._service_problems(), *self._unseen_nodes(), *self._private_data()]
+        self.failures = [
+            *self._service_problems(),
+            *self._unseen_nodes(),
+            *self._private_data(),
+            *self._failed_searches(),
+        ]
         self.excludes: dict[tuple[str, LocalData], list[str]] = {}
         self.groups = self._groups()
 
@@ -138,6 +144,24 @@ class DataSelection:
 
     def why_skipped(self, item: DataItem) -> str:
         """Why an item is not backed up; empty if it is."""
+        return self._read_only.why_skipped(item) if self._is_read_by_selected(item) else self._why_unwanted(item)
+
+    @functools.cached_property
+    def _read_only(self) -> ReadOnlyMounts:
+        return ReadOnlyMounts(self.swarm, self.wanted)
+
+    def _is_read_by_selected(self, item: DataItem) -> bool:
+        return self._site.swarm_data_bind_mounts and any(map(self.is_service_selected, self._read_only.readers(item)))
+
+    def is_optional(self, item: DataItem) -> bool:
+        """Whether an item is a small read-only bind mount, which is stored if possible. It is not among the wanted."""
+        return self._is_read_by_selected(item) and not self._read_only.why_skipped(item)
+
+    @functools.cached_property
+    def optional(self) -> list[DataItem]:
+        return list(filter(self.is_optional, self.swarm.items))
+
+    def _why_unwanted(self, item: DataItem) -> str:
         if others := self._read_elsewhere(item):
             return f"network storage that is backed up from {', '.join(each.node.hostname for each in others)}"
         return self._why_unselected(item)
@@ -172,7 +196,7 @@ class DataSelection:
 
     @functools.cached_property
     def wanted(self) -> list[DataItem]:
-        return [item for item in self.swarm.items if not self.why_skipped(item)]
+        return [item for item in self.swarm.items if not self._why_unwanted(item)]
 
     @property
     def unprotected_bind_mounts(self) -> list[DataItem]:
@@ -207,8 +231,10 @@ class DataSelection:
 
     @property
     def searches(self) -> dict[str, list[str]]:
-        """By host, the selected bind mounts to look for because no task or earlier backup shows where they are."""
-        paths = collections.defaultdict(set)
+        """By host, the selected paths to look for because no task or earlier backup shows where they are."""
+        paths: dict[str, set[str]] = collections.defaultdict(set)
+        for node_id in self.swarm.facts if self.swarm.host_paths else ():
+            paths[self.swarm.hosts[node_id]].update(self.swarm.host_paths)
         for service, mount in self._unlocated_mounts():
             for node in self.swarm.eligible_nodes(service) if mount["Type"] == "bind" else ():
                 path = service.data_of(mount, node, None).source
@@ -242,6 +268,12 @@ class DataSelection:
         for item in self.swarm.items:
             if item.obstacle == PRIVATE and self._is_named(item):
                 yield f"Could not back up {item}: {PRIVATE}. Select only other paths, or move swarm_backup_directory."
+
+    def _failed_searches(self) -> t.Iterator[str]:
+        paths = ", ".join(self.swarm.host_paths)
+        for node_id in self.swarm.facts if paths and self.swarm.has_searched else ():
+            if node_id not in self.swarm.searched:
+                yield f"Could not look for {paths} on {self.swarm.nodes[node_id].hostname}. Check that host, and run again."
 
     def matches(self, selector: Selector) -> bool:
         """Whether an entry of swarm_data_select names anything in this swarm."""
@@ -316,6 +348,10 @@ class DataSelection:
                 self.excludes.update((item.key, found.excludes(item, exclusion)) for item in wanted[node_id])
         self.notes += exclusion.notes
         self.failures += exclusion.failures
+        # A bad pattern that only concerns optional copies must not fail the backup.
+        known = len(exclusion.failures)
+        self.excludes.update((item.key, exclusion.patterns(item, [item], ())) for item in self.optional)
+        self.notes += exclusion.failures[known:]
         return groups
 
 

@@ -11,7 +11,12 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE, BOOLEANS_TRUE
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, LocalData, is_named
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
+    BACKUP,
+    BACKUP_SETTINGS,
+    LocalData,
+    is_named,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import ObjectName, parse_object_names
@@ -19,7 +24,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.recipes import RECIPES
 
 _METHODS = ("pause", "dump", "live")
-_SETTINGS = ("recipe", "method", "dump", "dumped", "restore", "check", "image", "exclude")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -28,6 +32,7 @@ class Selector:
 
     text: str
     name: ObjectName | None = None  #: None for a path, and for `all`
+    is_whole: bool = False  #: whether it was given as `PATH/.`, which means more than the mounts in that directory
 
     @classmethod
     def parse(cls, values: t.Iterable[t.Any], variable: str) -> list[Selector]:
@@ -35,7 +40,7 @@ class Selector:
         found: list[Selector] = []
         for text in map(str, parse_list(list(values))):
             if text.startswith("/"):
-                found.append(cls(posixpath.normpath(text)))
+                found.append(cls(posixpath.normpath(text), is_whole=text.endswith("/.")))
             elif text.lower() in ("all", "true"):
                 found.append(cls("all"))
             elif text.lower() != "false":
@@ -125,7 +130,7 @@ class ServiceSettings:
 
 def _problems(given: t.Mapping[str, t.Any], recipe: str, method: str) -> list[str]:
     """Unknown settings and values. Commands are never quoted, as they may contain a password."""
-    problems = [f"there is no setting {each}" for each in sorted(map(str, given.keys() - set(_SETTINGS)))]
+    problems = [f"there is no setting {each}" for each in sorted(map(str, given.keys() - set(BACKUP_SETTINGS)))]
     if recipe and recipe not in RECIPES:
         problems.append(f"the recipe is {recipe!r} instead of {', '.join(RECIPES)}")
     if method not in _METHODS:
@@ -139,7 +144,7 @@ def overrides_of(services: t.Mapping[str, t.Any], name: str) -> t.Mapping[str, t
     """The entry of a service in swarm_data_services. Raises Refused."""
     entry = services.get(name) or {}
     if not isinstance(entry, t.Mapping):
-        remedy = f"Give a dictionary with any of {', '.join(_SETTINGS)}"
+        remedy = f"Give a dictionary with any of {', '.join(BACKUP_SETTINGS)}"
         raise Refused(f"use the entry {name} of swarm_data_services", "it is not a dictionary", remedy)
     return entry
 

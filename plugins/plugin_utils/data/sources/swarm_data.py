@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 import dataclasses
 import functools
+import glob
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
@@ -18,11 +19,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import qualifies
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.storage_info import StorageInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, TaskData, locate_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import MountIndex, Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import reported_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
@@ -82,6 +85,7 @@ class SwarmData:
         self.swarm, self.workloads = swarm, workloads_of(play, swarm.view, swarm.infos.values())
         self.nodes = self.workloads.nodes
         self._backup_directory = play.shared.swarm_backup_directory
+        self._selected = play.shared.swarm_data_select
         self._host_settings = reported_settings(play, swarm.infos)
         self.hosts = {
             key: host for key, host in hosts_of(swarm.infos, self.nodes.values()).items() if key in self.nodes
@@ -93,7 +97,8 @@ class SwarmData:
         found = (Service(specs[facts.id], facts) for facts in view.data.services if facts.id in specs)
         self.services = {service.name: service for service in sorted(found, key=lambda service: service.name)}
         self.mounts = MountIndex(self.services.values())
-        searches = play.outcomes("searched", StorageInfo) if play.has_result("searched") else {}
+        self.has_searched = play.has_result("searched")
+        searches = play.outcomes("searched", StorageInfo) if self.has_searched else {}
         results = {node_id: searches[host].value for node_id, host in self.hosts.items() if host in searches}
         self.searched = {node_id: result.storage.paths for node_id, result in results.items() if result}
 
@@ -120,6 +125,27 @@ class SwarmData:
         alone = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
         return not storage.local_data(alone, self.workloads.policy)
 
+    @functools.cached_property
+    def named_paths(self) -> dict[str, Selector]:
+        """The paths in swarm_data_select that have no wildcard."""
+        paths = (text for text in map(str, parse_list(list(self._selected))) if text.startswith("/"))
+        selectors = sorted(Selector.parse(paths, "swarm_data_select"), key=lambda selector: selector.is_whole)
+        return {selector.text: selector for selector in selectors if glob.escape(selector.text) == selector.text}
+
+    @functools.cached_property
+    def host_paths(self) -> list[str]:
+        """The named paths that are looked for on every node. Any other stands for the bind mounts at or below it."""
+        paths = (
+            path for path, selector in self.named_paths.items() if selector.is_whole or not self.has_mount_in(path)
+        )
+        return [path for path in paths if not self.is_system_path(path)]
+
+    def has_mount_in(self, path: str) -> bool:
+        """Whether a service binds this path, or one below it."""
+        sources = {data.source for own in self.mounted.values() for data in own}
+        sources.update(service.source_of(mount) for service in self.services.values() for mount in service.mounts)
+        return any(f"{source}/".startswith(f"{path}/") for source in sources)
+
     def why_unseen(self, node_id: str) -> str:
         """Why nothing is known of the volumes of a node."""
         if node_id not in self.hosts:
@@ -129,7 +155,7 @@ class SwarmData:
 
     @functools.cached_property
     def items(self) -> list[DataItem]:
-        """All volumes, the bind mounts of tasks, and those that services mount and that were backed up there before.
+        """All volumes, the bind mounts of tasks, and the mounted or named paths that were found or backed up there.
 
         For a node that has not answered, the mounts of its tasks.
         """
@@ -179,7 +205,7 @@ class SwarmData:
             item = self._item(node, data, volume.obstacle, volume.path)
             item = dataclasses.replace(item, containers=volume.containers, lineage=lineages.get(data))
             yield self._with_remote(item)
-        former = (data for data in lineages if self.mounts.naming(data, node))
+        former = (data for data in lineages if self.mounts.naming(data, node) or data.source in self.named_paths)
         idle = (data for data in self._idle_paths if self.remote_of(node.id, data))
         found = (LocalData("bind mount", path) for path in self.searched.get(node.id, ()))
         for data in sorted({*self.mounted[node.id], *former, *idle, *found}):

@@ -100,7 +100,8 @@ class Trials:
         by_node = collections.defaultdict(list)
         for copy in point.copies:
             self._by_snapshot[copy.node_id, copy.snapshot].append(copy)
-            by_node[copy.node_id].append((copy.path, copy))
+            if not copy.is_optional:
+                by_node[copy.node_id].append((copy.path, copy))
         self._paths = {node_id: PathIndex(copies) for node_id, copies in by_node.items()}
         self._positions: dict[tuple[str, str], int] = {}
         self.trials: list[RestoreTrial] = []
@@ -118,7 +119,8 @@ class Trials:
 
     def _add_checks(self, wanted: t.AbstractSet[CopyKey]) -> None:
         mounted = collections.defaultdict(list)
-        for copy in self._point.copies:
+        # A check runs without the network and the secrets that a service's configuration may refer to.
+        for copy in (copy for copy in self._point.copies if not copy.is_optional):
             for use in copy.uses:
                 mounted[copy.node_id, use.service].append((copy, use))
         for (dummy, service), mounts in mounted.items():

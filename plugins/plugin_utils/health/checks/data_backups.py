@@ -51,7 +51,7 @@ def _unaccepted(kind: str, volumes: t.Iterable[VolumeHealth], accepted: Accepted
 
 
 def check_backups(data: DataHealth, accepted: AcceptedFindings, hours: float, now: float) -> Findings:
-    selected = [volume for volume in data.volumes if not volume.skipped and not data.problem]
+    selected = [volume for volume in data.volumes if not (volume.skipped or volume.is_optional or data.problem)]
     missing = [volume for volume in _unaccepted("data_backup_missing", selected, accepted) if not volume.backup]
     if missing:
         yield Finding("data_backup_missing", "warning", f"there is no backup of {_names(missing)}", remedy=_BACK_UP)

@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide whether a read-only path of this host is small enough to be backed up without being named."""
+
+from __future__ import annotations
+
+import itertools
+import os
+import re
+import stat
+from pathlib import Path
+
+from ..host import mounts as mount_table
+from ..listing import size_text
+from .network import is_on_network
+from .trees import entry_sizes
+
+MOST_BYTES = 10_000_000
+MOST_ENTRIES = 1000
+MISSING = "it does not exist"
+OF_SYSTEM = "it belongs to the operating system"
+#: What monitors read besides the system paths of engine/storage.py. Unlike those, a user can select it by name.
+_OF_SYSTEM = re.compile(
+    r"/usr|/var|/var/lib|/(boot|lib|lib64|usr/lib|usr/lib64|var/lib/docker)(/.*)?"
+    r"|/etc/(passwd|group|g?shadow|ssh|docker|systemd)|/var/log/(syslog|messages|secure|auth\.log|kern\.log)"
+)
+
+
+def is_of_system(source: str) -> bool:
+    return _OF_SYSTEM.fullmatch(source) is not None
+
+
+def why_unfit(source: str) -> str:
+    """Why a path is backed up only by name, as a clause; empty if it needs none. Network storage may hang, and is not read."""
+    path = Path(os.path.realpath(source))
+    if is_of_system(source):
+        return OF_SYSTEM
+    if is_on_network(path):
+        return "it is on a network file system"
+    if any(path in point.parents for point in mount_table.mount_points()):
+        return "it contains another file system"
+    try:
+        status = path.stat()
+        if not (stat.S_ISDIR(status.st_mode) or stat.S_ISREG(status.st_mode)):
+            return OF_SYSTEM
+        sizes = list(itertools.islice(entry_sizes(path), MOST_ENTRIES + 1)) if path.is_dir() else [status.st_size]
+    except FileNotFoundError:
+        return MISSING
+    except OSError as error:
+        return f"it cannot be read ({error.strerror})"
+    if sum(sizes) > MOST_BYTES:
+        return f"it is larger than {size_text(MOST_BYTES)}"
+    return f"it has more than {MOST_ENTRIES} files and directories" if len(sizes) > MOST_ENTRIES else ""

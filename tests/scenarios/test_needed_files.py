@@ -27,8 +27,9 @@ def test_services_find_their_files(lab_factory, playbook, tmp_path):
         m1.run("cd /opt && mkdir edge keys && echo key >edge/acme.json && echo first >db.conf")
         m1.run("truncate -s 11M /opt/large && echo private >/opt/keys/swarm-node.key")
         mounts = f"{read_only('/opt/web/site.conf')} {read_only('/opt/web/rules')}"
-        m1.run(f"{SERVICE} --name=web --constraint=node.role==worker {mounts} busybox sleep 1d")
-        m1.run("docker service update --quiet --no-resolve-image --constraint-rm=node.role==worker web")
+        m1.docker("node", "update", "--availability=pause", "m1")
+        m1.run(f"{SERVICE} --name=web {mounts} busybox sleep 1d")
+        m1.docker("node", "update", "--availability=active", "m1")
         on_manager = "--constraint=node.role==manager"
         m1.run(f"{SERVICE} --name=odd {on_manager} {read_only('/opt/large')} {read_only('/opt/keys')} busybox sleep 1d")
         stray = "--container-label=quorate.swarm.backup.recipe=postgresql"

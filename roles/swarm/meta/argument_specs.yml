@@ -275,6 +275,7 @@ argument_specs:
           - Data to back up, in addition to that of services with the label C(quorate.swarm.backup).
           - Each entry is V(all) for all local volumes, C(stack/NAME), C(service/NAME), C(volume/NAME) or the host path
             of a bind mount. V(*) matches any text.
+          - A path without any bind mount in it, or one that ends in C(/.), is backed up from every node that has it.
           - Network storage, such as an NFS volume, is selected only by its exact name or path.
         type: list
         elements: str
@@ -289,7 +290,7 @@ argument_specs:
         default: false
         version_added: 1.3.0
       swarm_data_bind_mounts:
-        description: Also back up the writable bind mounts of the selected services.
+        description: Also back up the writable bind mounts of the selected services, and read-only ones of up to 10 MB.
         type: bool
         default: false
       swarm_data_exclude:

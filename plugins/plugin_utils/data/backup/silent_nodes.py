@@ -41,7 +41,8 @@ class SilentNodes:
 def _is_unmounted(known: KnownData, swarm: SwarmData) -> bool:
     """Whether it is a host path, which no task reveals, and which no restore has brought to another node."""
     is_elsewhere = known.lineage in swarm.recorded_lineages or known.lineage.startswith(NETWORK_LINEAGE)
-    return bool(known.coverage and not known.coverage.is_mounted) and not (known.is_retired or is_elsewhere)
+    coverage = known.coverage
+    return coverage is not None and not (coverage.is_mounted or coverage.is_dropped or is_elsewhere)
 
 
 def _nodes_with_data(selection: DataSelection) -> set[str]:

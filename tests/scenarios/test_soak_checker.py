@@ -417,3 +417,8 @@ def test_a_forecast_may_err_in_neither_direction(said: str, read: Copy | None, t
     assert numbers(found) == ([] if said == truth else [13])
     assert numbers(forecast_is_true(DATABASE, {"outcome": truth, "was_working": False}, outcome)) == [13]
     assert numbers(forecast_is_true(DATABASE, None, outcome)) == [13]
+
+
+@pytest.mark.parametrize("start", ["WARNING recovery_gap (shop_db):", "WARNING: shop_db will not return:"])
+def test_a_gap_in_the_readiness_names_no_present_problem(start: str) -> None:
+    assert not Run("health", 0, f"{start} bind mount /srv of w1 is not backed up").names(MOVED)

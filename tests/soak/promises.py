@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from soak.excuses import Circumstances
 from soak.problems import ALTERED, CUT, DOWN, LEFT, LOST, Problem
@@ -17,6 +17,7 @@ from soak.services import PUBLISHED_PORT, Intent, Json, Service
 from soak.state import State, digest
 
 _COMPLAINT = re.compile(r"\b(WARNING|ERROR|FAILED)\b")
+_FORECAST = re.compile(r"WARNING(?: recovery_gap|: \S+ (?:will not return|returns with older data):).*")
 _CRASH = re.compile(
     r"Traceback|MODULE FAILURE|Unexpected Exception|Module failed: (?:'|\w+Error)|is undefined|has no attribute"
     r"|Unsupported parameters|Error while resolving|Finalization of task args"
@@ -84,11 +85,13 @@ class Run:
         return is_forced or service in services_to_send_back(self)
 
     def names(self, problem: Problem) -> bool:
+        """A gap in the readiness is about a future recovery, so it names no present problem."""
+        run = replace(self, output=_FORECAST.sub("", self.output))
         if problem.kind == CUT:
-            return self.complains_of(problem.service) or self.complains_of(*problem.hosts)
+            return run.complains_of(problem.service) or run.complains_of(*problem.hosts)
         if problem.kind == LEFT:
-            return any(self.complains_of(problem.service, host) for host in problem.hosts)
-        return self.complains_of(problem.service)
+            return any(run.complains_of(problem.service, host) for host in problem.hosts)
+        return run.complains_of(problem.service)
 
 
 def _mentions(text: str, name: str) -> bool:

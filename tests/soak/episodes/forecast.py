@@ -65,7 +65,7 @@ def forecast(session: Session) -> None:
         backups = []
         if _FAILED_DUMP in world.services:
             backups.append(world.ledger.due())
-            session.attempt(Request("backup_data"))
+            session.attempt(_backup(world))
             session.note(f"the dump of {_FAILED_DUMP} fails")
             run_in(session, world.services[_FAILED_DUMP], f"touch {applications.DUMP_LOCK}; sleep 2")
         backups.append(world.ledger.due())
@@ -85,14 +85,22 @@ def _install(world: World, registry: ImageRegistry) -> None:
         world.redefine(name, image=service.image.format(registry=registry))
     world.install()
     if oversized := world.services.get(_OVERSIZED):
-        world.prepare(oversized.homes[0], [f"fallocate -l 200M {oversized.provided[0].source}/film"])
+        world.prepare(oversized.homes[0], [f"fallocate -l 11M {oversized.provided[0].source}/film"])
+
+
+def _backup(world: World) -> Request:
+    """A read-only directory around writable data is backed up only if it is named."""
+    data = [mount.source for service in world.services.values() for mount in service.data]
+    provided = {mount.source for service in world.services.values() for mount in service.provided}
+    parents = [path for path in sorted(provided) if any(source.startswith(f"{path}/") for source in data)]
+    return Request("backup_data", {"swarm_data_select": ["all", *parents]})
 
 
 def _last_backup(session: Session) -> dict[str, Json]:
     """Returns the forecast for each service."""
     gaps = _GAPS.keys() & session.world.services.keys()
     is_strict = not gaps or session.rng.random() < 0.5
-    run = session.attempt(Request("backup_data", {"swarm_require_readiness": is_strict}))
+    run = session.attempt(_backup(session.world).given(swarm_require_readiness=is_strict))
     if _FAILED_DUMP not in gaps and not (gaps and is_strict):
         session.report(promises.no_false_alarm(run, ()))
     elif run.status == 0:

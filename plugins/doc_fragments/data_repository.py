@@ -143,4 +143,12 @@ options:
       snapshot: {description: The full ID of its snapshot., type: str, required: true}
       size: {description: Bytes in the snapshot., type: int, default: 0}
       tags: {description: Its tags. A tag that exists is not changed., type: list, elements: str, default: []}
+      digests:
+        description: Its names C(NAME@DIGEST) in registries. The containerd store first pulls those that the saved image has lost.
+        type: list
+        elements: str
+        default: []
+        version_added: 1.3.0
+      allocated: {description: Bytes that it took in the image store., type: int, default: 0, version_added: 1.3.0}
+      optional: {description: Continue without it if it cannot be loaded., type: bool, default: false, version_added: 1.3.0}
 """

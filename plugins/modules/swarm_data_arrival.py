@@ -55,6 +55,7 @@ storage: {description: What this host has after the restore., returned: success,
 released: {description: Names of the services that were released., returned: success, type: list, elements: str}
 data: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: dict}
 images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: str}
+skipped_images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: dict, version_added: 1.3.0}
 failed_images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: dict}
 missing_paths: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: str}
 notes: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: str}

@@ -112,6 +112,22 @@ options:
     elements: str
     default: []
     version_added: 1.2.0
+  extra_images:
+    description: Further images, which are stored last. One that cannot be stored is only reported in RV(skipped_images).
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.3.0
+    suboptions:
+      id: {description: Its ID., type: str, required: true}
+      size: {description: Bytes that must be free in the data root for its export., type: int, default: 0}
+  image_snapshots:
+    description:
+      - By image ID, the snapshot that an earlier run has returned for it. The new snapshot takes its content from that one
+        instead of an export, unless O(full_copy) is set or the repository lacks a part of it.
+    type: dict
+    default: {}
+    version_added: 1.3.0
   tags:
     description: Tags for the snapshots.
     type: list
@@ -213,6 +229,11 @@ images:
   returned: always
   type: list
   elements: dict
+skipped_images:
+  description: The problem of each of O(extra_images) that was not stored, by its ID.
+  returned: success
+  type: dict
+  version_added: 1.3.0
 unsavable_images:
   description: Those of O(optional_images) that were not stored.
   returned: always
@@ -266,6 +287,13 @@ ARGUMENTS: dict[str, t.Any] = {
     "groups": {"type": "list", "elements": "dict", "default": [], "options": GROUP},
     "optional_paths": {"type": "list", "elements": "dict", "default": [], "options": OPTIONAL_PATH},
     "images": {"type": "list", "elements": "str", "default": []},
+    "extra_images": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {"id": {"type": "str", "required": True}, "size": {"type": "int", "default": 0}},
+    },
+    "image_snapshots": {"type": "dict", "default": {}},
     "optional_images": {"type": "list", "elements": "str", "default": []},
     "tags": {"type": "list", "elements": "str", "default": []},
     "private_paths": {"type": "list", "elements": "path", "default": []},

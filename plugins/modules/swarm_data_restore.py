@@ -173,6 +173,11 @@ data:
     problem: {description: Why it failed. Empty for other actions., type: str, version_added: 1.1.0}
     set_aside: {description: The volume or path with the previous content. Empty if none was moved., type: str}
 images: {description: Names of the images that were missing., returned: success, type: list, elements: str}
+skipped_images:
+  description: The problem of each optional image that could not be loaded, by its name.
+  returned: success
+  type: dict
+  version_added: 1.3.0
 failed_images:
   description: The problem of each image that could not be loaded, by its name.
   returned: success

@@ -67,6 +67,13 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  unstartable_services:
+    description:
+      - For those of O(await_services) that are expected to lack an image or a bind source, the IDs of their eligible nodes.
+      - The wait for such a service ends when all these nodes have rejected a task for that reason, or one node if it is global.
+    type: dict
+    default: {}
+    version_added: 1.3.0
   await_overlay:
     description: With O(gather=overlay), wait up to O(settle_timeout) while this node's overlay networks are still converging.
     type: bool
@@ -459,6 +466,12 @@ state_directory:
     size: {description: "Size in bytes, excluding files that a backup skips.", type: int}
     free: {description: Free bytes on its file system., type: int}
     free_inodes: {description: Those of its file system. Null if that has no limit., type: int, version_added: 1.2.0}
+    image_store:
+      description: The directory of the images.
+      returned: with O(gather=disk), if it is on another file system
+      type: str
+      version_added: 1.3.0
+    image_store_free: {description: Free bytes there., returned: with C(image_store), type: int, version_added: 1.3.0}
     snapshot_size: {description: Size of the newest raft snapshot in bytes; 0 without one., type: int}
     certificate_valid_from: {description: "When the node certificate becomes valid, in UTC.", type: str}
     certificate_expires: {description: "When the node certificate expires, in UTC.", type: str}
@@ -673,6 +686,7 @@ ARGUMENTS: dict[str, t.Any] = {
     },
     "await_nodes": {"type": "list", "elements": "str"},
     "await_settled": {"type": "bool", "default": True},
+    "unstartable_services": {"type": "dict", "default": {}},
     "await_services": {"type": "list", "elements": "str", "default": []},
     "await_overlay": {"type": "bool", "default": False},
     "await_probation": {"type": "list", "elements": "str", "default": []},

@@ -58,6 +58,9 @@ class ImageArchive:
         if self._end_blocks < 2:
             return "the image's archive breaks off"
         missing = sorted(self._needed - self._members)
+        # If one layer is missing, containerd omits the configuration and all other layers too.
+        if missing[1:]:
+            return f"the image's archive lacks {len(missing)} files, so the engine lacks at least one of them"
         return f"the image's archive lacks {missing[0]}" if missing else ""
 
     def feed(self, chunk: bytes) -> bytes:

@@ -60,3 +60,8 @@ class ImageReference:
         if self.digest and not self.tag:
             return self.digest_tag
         return f"{self.name}:{self.tag or 'latest'}" if self.name else ""
+
+
+def restored_tag(image_id: str) -> str:
+    """The tag under which a saved image is found in either image store, given its recorded ID."""
+    return f"quorate-swarm-restored:{image_id.rpartition(':')[2]}"

@@ -52,6 +52,7 @@ class DataBackupResult:
     stored: list[StoredData] = dataclasses.field(default_factory=list)
     images: list[StoredImage] = dataclasses.field(default_factory=list)
     unsavable_images: list[str] = dataclasses.field(default_factory=list)  #: optional ones, by ID
+    skipped_images: dict[str, str] = dataclasses.field(default_factory=dict)  #: the problem of each extra one, by ID
     added: int = 0  #: bytes that were new to the repository, before compression
     paused: float = 0.0  #: seconds of the longest pause
     pauses: list[PauseSpan] = dataclasses.field(default_factory=list)

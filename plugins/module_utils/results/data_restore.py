@@ -57,6 +57,7 @@ class DataRestoreResult:
     )  #: the required paths that do not exist afterwards
     notes: list[str] = dataclasses.field(default_factory=list)  #: sentences on the mounts inside the restored data
     staged: list[StagedData] = dataclasses.field(default_factory=list)
+    skipped_images: dict[str, str] = dataclasses.field(default_factory=dict)  #: like failed_images, for optional ones
 
 
 @dataclasses.dataclass

@@ -270,6 +270,9 @@ class StateDirectoryInfo:
     rejoin: UnfinishedRejoin | None = None
     problems: list[str] = dataclasses.field(default_factory=list)
     free_inodes: int | None = None  #: None if the file system has no such limit
+    #: The directory of the images, if that is on another file system.
+    image_store: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    image_store_free: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     root_ca_expires: str | None = None
     join_address: str = ""
 

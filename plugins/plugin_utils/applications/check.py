@@ -43,6 +43,8 @@ class Expected:
     all_services: bool = False  #: whether every service that should have tasks must work
     servers: t.Collection[str] = ()  #: the names of services that an archive has as running. None may stop unreported
     restarts_servers: bool = False  #: whether those that have given up are restarted once
+    #: The names of services that lack an image or a bind source. They still fail, as soon as their nodes confirm that.
+    unstartable: t.Collection[str] = ()
     kinds: t.Collection[str] = ()  #: kinds of problems that fail the operation even if they are old
     #: Problems that never fail the operation, by service name or by kind, each with the reason. This overrides the rest.
     excused_services: t.Mapping[str, str] = dataclasses.field(default_factory=dict)

@@ -38,6 +38,7 @@ class Wait:
     services: list[str]  #: IDs
     ended_tasks: list[str]
     restarts: list[Restart] = dataclasses.field(default_factory=list)  #: done before the wait
+    unstartable: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the eligible nodes, by service ID
 
 
 @dataclasses.dataclass(frozen=True)
@@ -165,7 +166,12 @@ def _wait_for(comparison: ApplicationComparison) -> Wait | None:
     services.update(task.service_id for task in watched)
     services.update(restart.id for restart in restarts)
     services.update(starting)
-    return Wait(sorted(services), [task.id for task in tasks.ended_unnoticed(comparison.now)], restarts)
+    unstartable = {
+        service_id: sorted(comparison.now.eligible_nodes(spec))
+        for service_id, spec in comparison.now.specs.items()
+        if spec["Name"] in comparison.expected.unstartable
+    }
+    return Wait(sorted(services), [task.id for task in tasks.ended_unnoticed(comparison.now)], restarts, unstartable)
 
 
 def _restart_lines(waits: t.Iterable[Wait], observations: t.Iterable[Observation]) -> list[str]:

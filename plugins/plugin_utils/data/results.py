@@ -8,7 +8,13 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Ledger, Point, Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Copy,
+    Ledger,
+    Point,
+    Review,
+    SavedImage,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
@@ -35,6 +41,7 @@ class OpenedRepository:
     place: RepositorySummary = RepositorySummary()
     reviews: dict[str, Review] = dataclasses.field(default_factory=dict)  #: by cluster ID
     reminders: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: of the newest point, by cluster ID
+    images: dict[str, list[SavedImage]] = dataclasses.field(default_factory=dict)  #: likewise
 
 
 @dataclasses.dataclass

@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_pas
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison, ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import MovedTags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem, SwarmData
@@ -20,7 +21,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import data_backups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmHealth
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.revision import counting_archive_of, with_saved_image
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.revision import (
+    counting_archive_of,
+    with_moved_tag,
+    with_saved_image,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volumes import volumes_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
@@ -44,6 +49,8 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
         held = SwarmData(own, swarm)
         if backups.points:
             earlier = [with_saved_image(each, held.services, backups.points[0]) for each in earlier]
+            tags = MovedTags(held, backups.points[0])
+            earlier = [with_moved_tag(finding, tags) for finding in earlier]
         selection = DataSelection(held, own.shared)
         findings += data_backups.check_lost(LedgerComparison(selection, ledger_of(backups.points), [], "").lost)
         data = dataclasses.replace(data, volumes=volumes_of(selection, backups))

@@ -11,7 +11,9 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_remedies import MISSING_IMAGE
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import MovedTags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.backups import check_age
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
@@ -46,3 +48,10 @@ def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest
             )
             return dataclasses.replace(finding, remedy=remedy)
     return finding
+
+
+def with_moved_tag(finding: Finding, tags: MovedTags) -> Finding:
+    """If a failing service has another image than at its backup, start the remedy with the way back."""
+    moved = tags.find(finding.object) if finding.id == BELOW_REPLICAS else ()
+    text = ". ".join(map(str, moved))
+    return dataclasses.replace(finding, remedy=f"{text}. Otherwise: {finding.remedy}") if text else finding

@@ -371,7 +371,7 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *new.selection.notes,
         *new.comparison.notes,
         *suspect_warnings(point),
-        *new.images.notes,
+        *new.image_notes(),
         *(note for result in results for note in result.notes),
         *_failed_during_pauses(play, new),
     ]
@@ -429,7 +429,10 @@ def _image_lines(point: Point) -> list[str]:
     ]
     services = sorted({name for each in point.images for name in each.services})
     size = size_text(sum(each.size for each in point.images))
-    return condensed(lines, f"Saved {counted(len(lines), 'image')} ({size}) of {abridged(services)}")
+    brief = f"Saved {counted(len(lines), 'image')} ({size}) of {abridged(services)}"
+    local = sorted({tag for image in point.images if image.is_optional for tag in image.tags})
+    reason = [f"Saved because no registry is known to have them: images {abridged(local)}"] if local else []
+    return [*condensed(lines, brief), *reason]
 
 
 def _name(point: Point) -> str:

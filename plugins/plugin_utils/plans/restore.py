@@ -314,6 +314,7 @@ def _add_data(restore: RestorePlan, play: Play, data: DataPlan, late: LateData) 
     checked = data.checked(play)
     restore.lines = [*checked.lines, *late.lines, *restore.lines]
     restore.failures += checked.failures
+    restore.unstartable = data.unstartable_services(play)
     if data.has_work(play):
         restore.restore_data = not play.check
         if restore.restore_data:
@@ -393,6 +394,7 @@ def expected_applications(play: Play) -> Expected:
         servers=result.servers if result else _servers_of_earlier_run(play),
         restarts_servers=joins and (result is not None or restore.restore_data),
         kinds=kinds,
+        unstartable=restore.unstartable,
         excused_services=dict.fromkeys(incomplete, "it was not running in full when the archive was made"),
     )
 

@@ -45,6 +45,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_re
     LiveRestore,
     ServiceStep,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import MovedTag, MovedTags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import (
     OptionalTargets,
     has_only_optional,
@@ -241,6 +242,11 @@ def plan(play: Play) -> RestoreDataPlan:
     others = [each.name for each in stopped_services(swarm) if each.name not in stopped]
     lines += [warning(f"service {name} stays stopped until its own restore is run again") for name in others]
     images = [*_images_for(swarm, point, targets), *alone.images]
+    for moved in _moved_tags(swarm, point, targets, {*users, *alone.names}):
+        lines.insert(0, warning(str(moved)))
+        reminders.append(warning(str(moved)))
+        if image := moved.image_to_load if moved.service in alone.names else None:
+            images.append((moved.host, image))
     environments = {name: service.facts.environment for name, service in swarm.services.items()}
     by_host = restoring.host_steps(play, point, [*targets, *missing], images, ATTEMPTED, environments)
     for own in by_host.values() if undo else ():
@@ -265,12 +271,21 @@ def plan(play: Play) -> RestoreDataPlan:
 def _images_for(
     swarm: SwarmData, point: Point, targets: t.Iterable[RestoreTarget]
 ) -> t.Iterator[tuple[str, SavedImage]]:
-    """The images to load, each with its host. An older dump may need another image than its service has now."""
+    """The images to load, each with its host. Older data may need another image than its service has now."""
     for target in targets:
         node_id = target.copy.node_id
         for name in (use.service for use in target.copy.uses):
             current = current_image(point, swarm.services[name], [node_id]) if name in swarm.services else None
-            yield from ((target.host, each) for each in (current, restoring.saved_image(point, name, node_id)) if each)
+            for image in filter(None, (current, restoring.saved_image(point, name, target.copy))):
+                yield target.host, image.as_on(node_id)
+
+
+def _moved_tags(
+    swarm: SwarmData, point: Point, targets: t.Iterable[RestoreTarget], names: t.Iterable[str]
+) -> list[MovedTag]:
+    dumped = {restoring.dumping_service(point, target.copy) for target in targets}
+    tags = MovedTags(swarm, point)
+    return [moved for name in sorted(names) for moved in tags.find(name, gets_dump=name in dumped)]
 
 
 def _without_network(copies: t.Sequence[Copy]) -> list[Copy]:
@@ -425,6 +440,7 @@ def report(play: Play) -> Plan:
         if outcome.value:
             summary.lines += [f"{host}: loaded image {each}" for each in outcome.value.images]
             summary.lines += [warning(f"{host}: {each}") for each in outcome.value.failed_images.values()]
+            summary.lines += [warning(f"{host}: {problem}") for problem in outcome.value.skipped_images.values()]
     services = started.value.services if started.value else []
     if running := sorted(set(services).intersection(_working(play, planned))):
         summary.lines.append(f"Running again: {', '.join(running)}")
@@ -435,7 +451,7 @@ def report(play: Play) -> Plan:
     elif checked := play.outcome("applications", ApplicationsPlan).value:
         summary.failures += checked.failures
     results = {host: outcome.value for host, outcome in play.outcomes(_last_move(play), DataRestoreResult).items()}
-    if all(steps.has_only_optional_paths for steps in planned.steps.values()):
+    if all(steps.has_only_optional_work for steps in planned.steps.values()):
         for host, result in results.items():
             if result is None or any(data.action == "failed" for data in result.data):
                 summary.failures.append(f"{host} did not get all its missing files, see above.")

@@ -45,7 +45,7 @@ def swarm_data_backup(swarm, call):
             result.stored.append(
                 StoredData(*copy, stored.size, stored.size + 4096, "0:0", 0o755, stored.mount.driver_options(), {})
             )
-    for image in call.options["images"]:
+    for image in [*call.options["images"], *(extra["id"] for extra in call.options["extra_images"])]:
         result.images.append(StoredImage(image, _repository(call).add(call.options["tags"], {}), 1000))
     if missing:
         raise Failed(f"Could not back up {', '.join(missing)}: it does not exist.", "copy_failed", **encode(result))

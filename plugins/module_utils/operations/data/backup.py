@@ -32,12 +32,14 @@ from ...engine.storage import paths_overlap
 from ...errors import CopyFailed, DaemonFailed, EngineError, Refused, SwarmError
 from ...host.background import run_in_background
 from ...host.critical import ended_with_controller
+from ...host.disk import require_room
 from ...module import Host
 from ...moment import moment_text
 from ...parsing.excludes import Excludes
 from ...results.data_backup import DataBackupResult, StoredData, StoredImage
 from ...results.steps import steps_taken
 from .file_backup import SMALL_BYTES, FileBackup, FileBackupOutcome
+from .image_backup import store_image
 from .pause import Pause
 from .upload import Item, Uploads, names_of
 
@@ -113,6 +115,9 @@ class DataBackup:
                     self._store_image(image)
         self._store_groups(large)
         self._store_optional_paths()
+        for image in () if self._host.check else self._params["extra_images"]:
+            with self._steps.step(f"store image {image['id'][:19]}"):
+                self._store_extra_image(image["id"], image["size"])
 
     def _store_optional_paths(self) -> None:
         pending = [] if self._host.check else list(self._params["optional_paths"])
@@ -304,17 +309,29 @@ class DataBackup:
 
     def _store_image(self, image_id: str) -> None:
         name = f"image {image_id[:19]}"
-        docker = DockerCommand(self._params, self._uploads.seconds(name))
         try:
-            with _name_data_in_errors([name]), docker.save(image_id, attempted=f"save {name}") as chunks:
-                # save() refuses an empty stream.
-                snapshot = t.cast(DataSnapshot, store_chunks(self._uploads.repository(name), chunks))
+            with _name_data_in_errors([name]):
+                snapshot = store_image(self._params, self._uploads, image_id)
         except CopyFailed as error:
             if image_id not in self._params["optional_images"] or not lacks_layers(error.cause):
                 raise
             self._result.unsavable_images.append(image_id)
             self._result.notes.append(f"A restore of the dumps of {name} will have to pull that image. {error}")
             return
+        self._record_image(image_id, snapshot)
+
+    def _store_extra_image(self, image_id: str, size: int) -> None:
+        """Store an image that nobody has asked for. It may neither fail the run nor use up its time or the disk."""
+        try:
+            with _name_data_in_errors([f"image {image_id[:19]}"]):
+                if image_id not in self._params["image_snapshots"]:
+                    # The classic store builds the whole archive in the data root.
+                    require_room(self._volumes.root, size, attempted=f"save image {image_id[:19]}")
+                self._record_image(image_id, store_image(self._params, self._uploads, image_id, share=0.5))
+        except SwarmError as error:
+            self._result.skipped_images[image_id] = str(error)
+
+    def _record_image(self, image_id: str, snapshot: DataSnapshot) -> None:
         self._result.images.append(StoredImage(image_id, snapshot.id, snapshot.size))
         self._result.added += snapshot.added
 

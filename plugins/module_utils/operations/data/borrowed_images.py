@@ -14,7 +14,7 @@ from ...encoding import Json
 from ...engine.client import Engine
 from ...errors import CopyFailed, Refused
 from ...host.disk import replace_file, require_room
-from .download import Downloader, image_name
+from .download import Downloader, bytes_to_load, image_name
 
 
 class BorrowedImages:
@@ -30,14 +30,18 @@ class BorrowedImages:
 
         Raises Refused if this host cannot get it, which says nothing about the data that the image would test.
         """
-        if self._docker.image_id(self._downloader.local_name(name)):
+        image = self._downloader.saved.get(name)
+        if image and not image["optional"]:
+            if not self._downloader.present_id(image):
+                self._load(image)
             return
-        if name in self._downloader.saved:
-            try:
-                self._load(self._downloader.saved[name])
-            except CopyFailed as error:
-                raise Refused(error.attempted, error.cause, error.remedy) from error
+        name = self._downloader.local_name(name)
+        if self._docker.image_id(name):
             return
+        if image:
+            with contextlib.suppress(Refused):
+                self._load(image)
+                return
         self._note(name)
         try:
             self._docker.pull(name)
@@ -52,20 +56,22 @@ class BorrowedImages:
         self._workspace.remove()
 
     def _load(self, image: Json) -> None:
-        """Load a saved image.
+        """Load a saved image. Raises Refused.
 
         An image from the other image store may turn out to exist here already, and is then not removed later.
         """
         store = image_store(self._engine, self._volumes.root)
-        # The engine unpacks an image before it stores the layers.
-        require_room(store, 2 * image["size"], attempted=f"load image {image_name(image)} in {store}")
+        require_room(store, bytes_to_load(image), attempted=f"load image {image_name(image)} in {store}")
         known = self._docker.image_ids()
 
         def note_if_new(image_id: str) -> None:
             if image_id not in known:
                 self._note(image_id)
 
-        note_if_new(self._downloader.load_untagged(image, note_if_new))
+        try:
+            note_if_new(self._downloader.load_untagged(image, note_if_new))
+        except CopyFailed as error:
+            raise Refused(error.attempted, error.cause, error.remedy) from error
 
     def _names(self) -> list[str]:
         return self._list.read_text(encoding="utf-8").split() if self._list.exists() else []

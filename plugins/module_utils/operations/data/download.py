@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
 import os
 import typing as t
 from pathlib import Path
 
 from ...data.docker_command import DockerCommand, OneOff
-from ...data.image_store import pull_problem
+from ...data.image_store import has_containerd_store, pull_problem
 from ...data.locations import DATA_OPTIONS
 from ...data.repository import DataRepository
 from ...data.selinux import apply_label
@@ -19,9 +21,10 @@ from ...data.streams import deliver
 from ...data.trimming import trim
 from ...encoding import Json
 from ...engine.client import Engine
-from ...errors import BadCopy, Refused
+from ...errors import BadCopy, CopyFailed, Refused
 from ...host.id_ranges import id_range_of, range_problem
 from ...parsing.excludes import Excludes
+from ...parsing.image_reference import ImageReference, restored_tag
 
 #: The suboptions of one snapshot. That of a dump may have several volumes.
 _SNAPSHOT: dict[str, t.Any] = {
@@ -61,6 +64,9 @@ _IMAGE: dict[str, t.Any] = {
     "snapshot": {"type": "str", "required": True},
     "size": {"type": "int", "default": 0},
     "tags": {"type": "list", "elements": "str", "default": []},
+    "digests": {"type": "list", "elements": "str", "default": []},
+    "allocated": {"type": "int", "default": 0},
+    "optional": {"type": "bool", "default": False},
 }
 #: doc_fragments/data_repository.py
 DOWNLOAD_OPTIONS: dict[str, t.Any] = {
@@ -85,28 +91,55 @@ class Downloader:
         return int(max(data["allocated"], data["size"]))
 
     def lacks(self, image: Json) -> bool:
-        """Whether a saved image has to be loaded. A local image with the same tag is considered newer, and is kept."""
-        if image["tags"]:
-            return not all(map(self.docker.image_id, image["tags"]))
+        """Whether services would not find a saved image. A local image with the same tag is considered newer, and is kept."""
+        if names := [*image["tags"], *self._kept_digests(image)]:
+            return not all(map(self.docker.image_id, names))
         return not self.present_id(image)
+
+    @functools.cached_property
+    def _has_containerd_store(self) -> bool:
+        return has_containerd_store(self._engine.info())
+
+    def _kept_digests(self, image: Json) -> list[str]:
+        """The names `NAME@DIGEST` that can resolve to an image after a load. That takes the containerd store on both hosts."""
+        return [name for name in image["digests"] if name.endswith(image["id"]) and self._has_containerd_store]
 
     def present_id(self, image: Json) -> str:
         """The ID that a saved image has here; empty if it is not known to be here."""
-        return self.docker.image_id(self._loaded.get(image["id"]) or image["id"]) or self.docker.image_id(_alias(image))
+        return self.docker.image_id(self._loaded.get(image["id"]) or image["id"]) or self.docker.image_id(
+            restored_tag(image["id"])
+        )
 
     def image_problem(self, name: str) -> str:
         """Why this host neither has an image nor could pull it, as a clause; empty if it can. Changes nothing."""
-        if self.docker.image_id(self.local_name(name)):
+        name = self.local_name(name)
+        if self.docker.image_id(name):
             return ""
         return pull_problem(self._engine, name)
 
     def load(self, image: Json) -> str:
         """Load an image, and give it those of its tags that no image has. Returns its ID here."""
-        image_id = self.present_id(image) or self.load_untagged(image)
-        for tag in image["tags"] or ([_alias(image)] if image_id != image["id"] else []):
+        image_id = self.present_id(image)
+        if not image_id:
+            self._pull_lost_digests(image)
+            image_id = self.load_untagged(image)
+        for tag in [*image["tags"], *([restored_tag(image["id"])] if image_id != image["id"] else [])]:
             if not self.docker.image_id(tag):
                 self.docker.tag(image_id, tag)
+        for name in self._kept_digests(image):
+            if not self.docker.image_id(name):  # a digest resolves only if the image has a name in that repository
+                self.docker.tag(image_id, ImageReference.parse(name).digest_tag)
         return image_id
+
+    def _pull_lost_digests(self, image: Json) -> None:
+        """Pull the original of an image from the classic store into the containerd store, if its registry answers.
+
+        Swarm would pull it after the load, and skip the unpacked layers. No later backup could save it (moby#49784).
+        """
+        for name in image["digests"]:
+            if not name.endswith(image["id"]) and self._has_containerd_store and not self.docker.image_id(name):
+                with contextlib.suppress(CopyFailed):
+                    self.docker.pull(name)
 
     def load_untagged(self, image: Json, on_id: t.Callable[[str], None] | None = None) -> str:
         """Load an image, and return its ID here. `on_id` learns the likely IDs before the engine has the image."""
@@ -120,17 +153,23 @@ class Downloader:
 
     def renamed_problem(self, image: Json) -> str:
         """Why services cannot start with a loaded image that they name by its ID; empty if they can."""
-        if image["tags"] or self.docker.image_id(image["id"]) or not self.docker.image_id(_alias(image)):
+        if image["tags"] or self.docker.image_id(image["id"]) or not self.docker.image_id(restored_tag(image["id"])):
             return ""
         return (
             f"Image {image['id'][:19]} has another ID on this host, which uses the other image store, so a service that "
             "names it by ID cannot start. Pin a service with local data to this node first, then run: "
-            f"docker service update --no-resolve-image --image {_alias(image)} SERVICE"
+            f"docker service update --no-resolve-image --image {restored_tag(image['id'])} SERVICE"
         )
 
     def local_name(self, name: str) -> str:
-        """The name of an image on this host. The caller may refer to a saved image by its recorded ID."""
-        return (self.present_id(self.saved[name]) if name in self.saved else "") or name
+        """The name of an image on this host. The caller may refer to a saved image by its recorded ID.
+
+        A saved image that is not loaded has the name under which it could be pulled.
+        """
+        if name not in self.saved:
+            return name
+        image = self.saved[name]
+        return self.present_id(image) or str([*image["digests"], *image["tags"], name][0])
 
     def repository_for(self, snapshot: Json) -> DataRepository:
         """The repository, set up to show progress under the names of a snapshot's data."""
@@ -192,10 +231,19 @@ def data_names(snapshot: Json) -> str:
     return ", ".join(f"{data['kind']} {data['source']}" for data in snapshot["data"])
 
 
-def _alias(image: Json) -> str:
-    """The tag of a saved image that has none of its own, and whose recorded ID means nothing in this store."""
-    return f"quorate-swarm-restored:{image['id'].rpartition(':')[2]}"
-
-
 def image_name(image: Json) -> str:
     return str(image["tags"][0] if image["tags"] else image["id"][:19])
+
+
+def images_by_name(images: t.Sequence[Json]) -> dict[str, Json]:
+    """Name images for a report. The versions of one tag are told apart by their IDs."""
+    named: dict[str, Json] = {}
+    for image in images:
+        name = image_name(image)
+        named[f"{name} ({image['id'][:19]})" if name in named else name] = image
+    return named
+
+
+def bytes_to_load(image: Json) -> int:
+    """The disk space for loading an image: its archive, which may be compressed, and its unpacked layers."""
+    return int(max(2 * image["size"], image["allocated"]))

@@ -29,7 +29,7 @@ from ...results.steps import steps_taken
 from ...severity import warning
 from ..recovery.obstacles import Obstacles
 from .cancel import CANCEL_STEPS
-from .download import Downloader, image_name, require_same_ids
+from .download import Downloader, images_by_name, require_same_ids
 from .in_place import Overwrite, obstacle_of, undo_snapshots, undo_tags
 from .release import await_release
 from .restore_checks import DataRestoreChecks, require_movable, require_unused, unfinished_moves
@@ -79,6 +79,7 @@ class _DataRestore:
         self._replaces = host.params["existing"] == "set_aside"
         #: The downloads that will be put in place, each with the parts that are not kept. One that fails is taken out.
         self._wanted: dict[Download, list[Staging]] = {}
+        self._named_images = images_by_name(host.params["images"])
         #: The images that the engine lacks, by name. One that fails is taken out.
         self._images: dict[str, Json] = {}
         #: Why a download, or an image by its name, has failed.
@@ -126,7 +127,8 @@ class _DataRestore:
             images=list(self._images),
             steps=steps_taken(self._steps),
             changed=bool(self._wanted or self._images or unregistered),
-            failed_images=self._image_problems(),
+            failed_images=self._image_problems(optional=False),
+            skipped_images=self._image_problems(optional=True),
             missing_paths=self._missing_paths(),
             notes=[
                 *(note for download in self._wanted for note in self._mount_notes(download, replaced)),
@@ -198,7 +200,20 @@ class _DataRestore:
         if self._params["in_place"] and self._replaces:
             self._choose_overwrites()
         if self._volumes.is_engine_up:
-            self._images = {image_name(each): each for each in self._params["images"] if self._downloader.lacks(each)}
+            self._choose_images()
+
+    def _choose_images(self) -> None:
+        """A dump needs the very image that has made it, whichever image has its tag by now."""
+        of_dumps = {download.snapshot["image"] for download in (*self._missing, *self._postponed)}
+        for name, image in self._named_images.items():
+            if image["optional"] and self._params["state"] in ("saved", "moved"):
+                continue
+            if self._downloader.lacks(image) or (image["id"] in of_dumps and not self._downloader.present_id(image)):
+                self._images[name] = image
+
+    @property
+    def _required_images(self) -> dict[str, Json]:
+        return {name: image for name, image in self._images.items() if not image["optional"]}
 
     def _is_absent(self, download: Download, in_use: t.Container[Staging]) -> bool:
         """Whether this host lacks an optional copy. In a running swarm, an empty file may be what its owner wants."""
@@ -261,7 +276,7 @@ class _DataRestore:
             with obstacles.collect():
                 overwrite.require_storable()
         with obstacles.collect():
-            for item, error in self._checks.lost_snapshots(missing, list(self._images.values())):
+            for item, error in self._checks.lost_snapshots(missing, self._required_images):
                 self._fail(item, error)
         for download in self._missing:
             try:
@@ -274,9 +289,21 @@ class _DataRestore:
             obstacles.add(*(error for item, error in self._problems.items() if not _is_optional(item)))
         with obstacles.collect():
             reused = {each: self._overwrites[each].reusable_bytes for each in self._missing if each in self._overwrites}
-            self._checks.require_room(self._missing, list(self._images.values()), reused)
+            self._checks.require_room(self._missing, list(self._required_images.values()), reused)
+            self._fit_optional_images(reused)
         if obstacles:
             raise obstacles.error()
+
+    def _fit_optional_images(self, reused: t.Mapping[Download, int]) -> None:
+        """Leave out the optional images that would take the space of anything else."""
+        fitting = list(self._required_images.values())
+        for name, image in list(self._images.items()):
+            if image["optional"]:
+                try:
+                    self._checks.require_room([*self._missing, *self._postponed], [*fitting, image], reused)
+                    fitting.append(image)
+                except Refused as error:
+                    self._fail(name, Refused(f"load image {name}", error.cause, "Free space, and run again"))
 
     def _fail(self, item: Download | str, error: SwarmError) -> None:
         self._problems[item] = error
@@ -298,8 +325,13 @@ class _DataRestore:
             try:
                 with self._steps.step(f"load image {name}"):
                     self._downloader.load(image)
-            except CopyFailed as error:
-                self._go_on_without(name, error)
+            except SwarmError as error:
+                if image["optional"]:
+                    self._fail(name, error)
+                elif isinstance(error, CopyFailed):
+                    self._go_on_without(name, error)
+                else:
+                    raise
 
     def _download_all(self) -> None:
         for download in (each for each in self._missing if each not in self._overwrites):
@@ -494,14 +526,14 @@ class _DataRestore:
         if self._overwrites and not self._downloader.repository.repairs_files:
             yield "restic is older than 0.17 here, so a restore in place downloads all files while the services are stopped."
 
-    def _image_problems(self) -> dict[str, str]:
+    def _image_problems(self, *, optional: bool) -> dict[str, str]:
         """Problems by image name: failed loads, and images whose local ID differs from the ID that services use."""
-        problems = {item: str(error) for item, error in self._problems.items() if isinstance(item, str)}
-        if not self._volumes.is_engine_up:
-            return problems
-        for image in self._params["images"]:
-            if problem := self._downloader.renamed_problem(image):
-                problems.setdefault(image_name(image), problem)
+        problems = {}
+        for name, image in self._named_images.items() if self._volumes.is_engine_up else ():
+            if image["optional"] != optional:
+                continue
+            if problem := self._problems.get(name) or self._downloader.renamed_problem(image):
+                problems[name] = str(problem)
         return problems
 
     def _mount_notes(self, download: Download, replaced: t.Container[Staging]) -> list[str]:

@@ -23,7 +23,7 @@ from ...host.disk import require_room
 from ...module import Host
 from ...state.directory import utc_stamp
 from ...wait import watch
-from .download import Downloader, image_name
+from .download import Downloader, bytes_to_load, image_name
 from .in_place import obstacle_of
 
 _IMAGE_REMEDY = (
@@ -67,11 +67,11 @@ class DataRestoreChecks:
         )
 
     def lost_snapshots(
-        self, downloads: t.Sequence[Download], images: t.Sequence[Json]
+        self, downloads: t.Sequence[Download], images: t.Mapping[str, Json]
     ) -> t.Iterator[tuple[Download | str, SwarmError]]:
         """Each download, and each image by its name, that the repository lacks. Raises CopyFailed if that does not open."""
         wanted: list[tuple[Download | str, str, str]] = [
-            *((image_name(image), f"image {image_name(image)}", image["snapshot"]) for image in images),
+            *((name, f"image {name}", image["snapshot"]) for name, image in images.items()),
             *((download, str(download), download.snapshot["snapshot"]) for download in downloads),
         ]
         lost = self._downloader.repository.missing_snapshots([each[2] for each in wanted]) if wanted else set()
@@ -98,9 +98,9 @@ class DataRestoreChecks:
         `reused` has the bytes that each restore in place takes over from the current data.
         """
         needs: list[tuple[Path, int, str]] = []
-        if images:  # the engine unpacks an image before it stores the layers
+        if images:
             store = image_store(self._host.engine, self._volumes.root)
-            needs += [(store, 2 * image["size"], f"image {image_name(image)}") for image in images]
+            needs += [(store, bytes_to_load(image), f"image {image_name(image)}") for image in images]
         for download in downloads:
             for destination in self._layout.requested_for(download):
                 workspace = destination.staging.workspace

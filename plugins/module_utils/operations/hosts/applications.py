@@ -9,6 +9,7 @@ import collections
 import contextlib
 import dataclasses
 import functools
+import re
 import time
 import typing as t
 
@@ -30,13 +31,14 @@ from ...engine.running_tasks import (
 from ...errors import QuorumLost, TimedOut, Unsettled
 from ...host.listening import listening_ports
 from ...module import Host
-from ...moment import seconds_of
+from ...moment import moment, seconds_of
 from ...results.info import ApplicationsInfo, LocalNetwork, PublishedPort
 from ...wait import wait_for
 from ..recovery.read_storage import read_storage
 
 #: Seconds after which a task for which the scheduler finds no node is given up. Four heartbeats of a returning node.
 _UNSCHEDULABLE = 2 * PROBATION
+_LACKING = re.compile("No such image|pull access denied|failed to resolve reference|bind source path does not exist")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,16 +102,32 @@ def _published_ports(service: Json) -> list[PublishedPort]:
     ]
 
 
-def await_services(engine: Engine, service_ids: t.Collection[str], ended: t.Collection[str], *, timeout: float) -> None:
+def await_services(
+    engine: Engine,
+    service_ids: t.Collection[str],
+    ended: t.Collection[str],
+    *,
+    unstartable: t.Mapping[str, t.Sequence[str]],
+    timeout: float,
+) -> None:
     """Wait until all tasks of these services have run for a while, or cannot be scheduled. Never fails on a timeout.
 
     Args:
         engine: A manager.
         service_ids: The services to wait for.
         ended: IDs of tasks that are known to have ended, although the managers may still list them as running.
+        unstartable: By service ID, the nodes whose rejections end the wait for that service.
         timeout: Seconds.
     """
     started = time.monotonic()
+    rejecting: dict[str, set[str]] = collections.defaultdict(set)  # node IDs, for Swarm keeps only a short history
+
+    def is_rejected(service: Json, history: t.Iterable[Task]) -> bool:
+        nodes = rejecting[service["ID"]]
+        nodes.update(task.node_id for task in history if _was_just_rejected(task))
+        if service["ID"] not in unstartable or not nodes:
+            return False
+        return "Global" in service["Spec"]["Mode"] or nodes.issuperset(unstartable[service["ID"]])
 
     def is_decided() -> bool:
         services = Services(engine, engine.nodes())
@@ -117,6 +135,7 @@ def await_services(engine: Engine, service_ids: t.Collection[str], ended: t.Coll
         counts = collections.Counter(task.service_id for task in steady)
         awaited = [service for service in services.listed if service["ID"] in service_ids]
         histories = by_service(services.tasks)
+        awaited = [service for service in awaited if not is_rejected(service, histories[service["ID"]])]
         for service in awaited:
             spec, history = service["Spec"], histories[service["ID"]]
             resting = len(resting_tasks(spec, history))  # also after a run that has failed
@@ -127,6 +146,12 @@ def await_services(engine: Engine, service_ids: t.Collection[str], ended: t.Coll
 
     with contextlib.suppress(TimedOut):
         wait_for(is_decided, bool, attempted="", timeout=timeout, sleep=0.5, tolerate=(Unsettled, QuorumLost))
+
+
+def _was_just_rejected(task: Task) -> bool:
+    """Whether a node lacks the image or a bind source of a task. An older rejection may come from a restored archive."""
+    is_recent = task.state == "rejected" and time.time() - moment(task.since or task.created) < PROBATION
+    return is_recent and bool(_LACKING.search(task.error))
 
 
 def await_probation(engine: Engine, service_ids: t.Container[str], *, is_manager: bool) -> None:

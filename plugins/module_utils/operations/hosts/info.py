@@ -14,11 +14,12 @@ import contextlib
 import dataclasses
 import os
 import re
+import shutil
 import time
 import typing as t
 from pathlib import Path
 
-from ...data.image_store import unused_store
+from ...data.image_store import image_store, unused_store
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.host_storage import HostStorage
@@ -79,7 +80,11 @@ def report(host: Host) -> SwarmInfo:
     found = survey(engine, timeout=host.params["settle_timeout"], settled=settled, awaited=awaited or ())
     if found.state == "manager" and host.params["await_services"]:
         await_services(
-            engine, set(host.params["await_services"]), set(host.params["ended_tasks"]), timeout=deadline - time.time()
+            engine,
+            set(host.params["await_services"]),
+            set(host.params["ended_tasks"]),
+            unstartable=host.params["unstartable_services"],
+            timeout=deadline - time.time(),
         )
         found = survey(engine, timeout=0)
     if found.state in ("manager", "worker") and host.params["await_probation"]:
@@ -130,7 +135,9 @@ def read_subsets(host: Host, found: Survey, gather: t.Container[str]) -> SwarmIn
         storage=from_host("storage", lambda: storage_subset(host, found)),
         data=from_engine("data", lambda: data_subset(host, is_manager)),
         stopped_containers=from_engine("start", lambda: stopped_container_names(host)),
-        state_directory=state_directory_facts(host) if "disk" in gather or "identity" in gather else None,
+        state_directory=state_directory_facts(host, is_engine_up=found.local is not None)
+        if "disk" in gather or "identity" in gather
+        else None,
         addresses=from_host("addresses", lambda: address_facts(host)),
         forwarded_addresses=from_engine("addresses", lambda: forwarded_addresses(host, found)),
         packages=from_host("packages", lambda: package_facts(host)),
@@ -367,7 +374,16 @@ def spec_facts(spec: Json) -> ClusterSpec:
     )
 
 
-def state_directory_facts(host: Host) -> StateDirectoryInfo | None:
+def _with_image_store(host: Host, usage: StateDirectoryInfo) -> StateDirectoryInfo:
+    """Add the file system of the images if it is another one. The containerd store ignores the engine's data root."""
+    with contextlib.suppress(SwarmError, OSError):
+        store = image_store(host.engine, host.state.path.parent)
+        if store.stat().st_dev != host.state.path.stat().st_dev:
+            return dataclasses.replace(usage, image_store=str(store), image_store_free=shutil.disk_usage(store).free)
+    return usage
+
+
+def state_directory_facts(host: Host, *, is_engine_up: bool) -> StateDirectoryInfo | None:
     """Describe the state directory, or warn and return None if it cannot be read."""
     directory, path = host.state, host.state.path
     usage = StateDirectoryInfo()
@@ -381,6 +397,8 @@ def state_directory_facts(host: Host) -> StateDirectoryInfo | None:
                 free=directory.free(),
                 snapshot_size=directory.snapshot_size(),
             )
+            if is_engine_up and "disk" in host.params["gather"]:
+                usage = _with_image_store(host, usage)
     except OSError as error:
         host.warn(f"Could not read the state directory {path}: {error.strerror}. Run the task with become.")
         return None

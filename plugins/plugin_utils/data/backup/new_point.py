@@ -50,6 +50,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 
 #: How Ansible reports a module that ended without a result, before and since ansible-core 2.19.
 _NO_RESULT = ("MODULE FAILURE", "Module result deserialization failed")
+#: Bytes from which an export takes longer than the second run of restic that avoids it.
+_LARGE_IMAGE = 64 << 20
 
 
 class NewPoint:
@@ -93,16 +95,39 @@ class NewPoint:
         """Whether nothing is selected, not even data that is missing."""
         failures = self.selection.failures or self.selection.doubtful_nodes or self.images.failures or self._conflicts
         may_find_data = self._swarm.host_paths and not self._swarm.has_searched
-        return not (self.busy_nodes or failures or may_find_data or self.selection.has_selected_mounts)
+        has_work = self.selection.optional or any(map(self._has_required_work, self._swarm.facts))
+        return not (has_work or failures or may_find_data or self.selection.has_selected_mounts)
 
     @property
     def busy_nodes(self) -> list[str]:
         """The IDs of the nodes that have something to store."""
         with_data = {*self.selection.groups, *(item.node.id for item in self.selection.optional)}
-        return [node_id for node_id in self._swarm.facts if node_id in with_data or self.images_from(node_id)]
+        return [node_id for node_id in self._swarm.facts if node_id in with_data or self.images.read_from(node_id)]
 
     def images_from(self, node_id: str) -> list[str]:
-        return [image.id for image in self.images.images.values() if image.node_ids[0] == node_id]
+        return [image.id for image in self.images.read_from(node_id) if not image.is_optional]
+
+    def extra_images_from(self, node_id: str) -> list[SavedImage]:
+        return [image for image in self.images.read_from(node_id) if image.is_optional]
+
+    def earlier_images(self, node_id: str) -> dict[str, str]:
+        """The previous point's snapshots of the large images of a node, by ID. Another node may have another platform."""
+        images = self._opened.images.get(self.cluster_id, []) if self._opened else []
+        return {
+            image.id: image.snapshot for image in images if image.node_ids[0] == node_id and image.size >= _LARGE_IMAGE
+        }
+
+    def image_notes(self) -> list[str]:
+        """The warnings about images that are not saved."""
+        notes = list(self.images.notes)
+        for node_id, result in self.results.items():
+            host = self._swarm.hosts[node_id]
+            stored = {image.id for image in result.images}
+            for image in self.extra_images_from(node_id):
+                cause = result.skipped_images.get(image.id) or self._play.outcome("saved", object, host).cause
+                if cause and image.id not in stored:
+                    notes.append(f"The image of {', '.join(image.services)} was not saved from {host}. {cause}")
+        return notes
 
     @functools.cached_property
     def results(self) -> dict[str, DataBackupResult]:
@@ -218,8 +243,8 @@ class NewPoint:
 
     @property
     def optional_notes(self) -> t.Iterator[str]:
-        """The failures of the nodes that had only optional work. They leave the point complete."""
-        for node_id in self.busy_nodes:
+        """The failures of the nodes that had only optional paths and images. They leave the point complete."""
+        for node_id in dict.fromkeys(item.node.id for item in self.selection.optional):
             host = self._swarm.hosts[node_id]
             cause = self._play.outcome("saved", object, host).cause
             if cause and not self._has_required_work(node_id):

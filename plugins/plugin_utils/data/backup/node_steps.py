@@ -54,6 +54,12 @@ class OptionalPathStep:
 
 
 @dataclasses.dataclass(frozen=True)
+class ExtraImageStep:
+    id: str
+    size: int
+
+
+@dataclasses.dataclass(frozen=True)
 class NodeBackupStep:
     """The options of swarm_data_backup on one host."""
 
@@ -63,6 +69,8 @@ class NodeBackupStep:
     private_paths: list[str]
     optional_images: list[str]
     optional_paths: list[OptionalPathStep]
+    extra_images: list[ExtraImageStep]
+    image_snapshots: dict[str, str]
 
 
 def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
@@ -73,8 +81,16 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
         host, groups = swarm.hosts[node_id], list(_group_steps(point, node_id))
         images = point.images_from(node_id)
         optional = [each for each in images if point.images.selected.isdisjoint(point.images.images[each].services)]
+        extra = [ExtraImageStep(image.id, image.allocated) for image in point.extra_images_from(node_id)]
         steps[host] = NodeBackupStep(
-            tags, groups, images, swarm.archive_directories(host), optional, _optional_paths(point, node_id)
+            tags,
+            groups,
+            images,
+            swarm.archive_directories(host),
+            optional,
+            _optional_paths(point, node_id),
+            extra,
+            point.earlier_images(node_id),
         )
     return steps
 

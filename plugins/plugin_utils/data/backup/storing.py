@@ -57,6 +57,7 @@ def open_repository(
         opened.ledgers[cluster_id], problems = read_ledger(catalog, own)
         newest = next(_readable(catalog, own[:1], []), None)
         opened.reminders[cluster_id] = newest.reminders if newest else []
+        opened.images[cluster_id] = newest.images if newest else []
         opened.notes.extend(f"The swarm was not compared with {problem}" for problem in problems)
     return opened
 

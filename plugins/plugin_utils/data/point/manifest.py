@@ -74,6 +74,8 @@ class Copy(StoredData):
     is_retired: bool = False  #: whether it was taken over although a restore of the swarm does not need it
     #: If it was taken over from another point: those of its services there, by name.
     revisions: dict[str, Revision] = dataclasses.field(default_factory=dict)
+    #: For a dump in a composed point, the IDs of the images that its services had on its node.
+    image_ids: list[str] = dataclasses.field(default_factory=list)
     excludes: list[str] = dataclasses.field(default_factory=list)  #: the patterns of the paths that it lacks
     is_network: bool = False  #: whether it is of network storage, which `node_id` has read for all nodes
     group: int = 0  #: the same for the copies that a node made in one step; 0 before release 1.2.0
@@ -118,6 +120,10 @@ class SavedImage:
     def is_optional(self) -> bool:
         """Whether neither the user nor a dump has asked for it, so that it never fails a run."""
         return bool(self.optional_node_ids) and set(self.node_ids) <= set(self.optional_node_ids)
+
+    def as_on(self, node_id: str) -> SavedImage:
+        """The image as it was saved for one node, which decides whether it is optional there."""
+        return dataclasses.replace(self, node_ids=[node_id]) if node_id in self.optional_node_ids else self
 
     def matches(self, reference: str) -> bool:
         """Whether it was saved under the tag or the ID that a spec names."""
@@ -401,7 +407,7 @@ class Point:
         """The services whose newest saved image is kept and restored, even if only an older point has it."""
         names = set(self.ledger.images if self.ledger else ())
         for name, origin in self.image_origins.items():
-            if origin.source != "registry" and origin.saving == "default":
+            if origin.source != "registry" and origin.saving != "declined":
                 names.add(name)
         return names
 

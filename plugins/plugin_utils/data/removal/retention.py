@@ -94,7 +94,7 @@ def judge(
     """
     ledger = new.ledger or Ledger()
     dropped = {data.lineage for data in ledger.data if data.is_retired or (data.coverage and data.coverage.is_dropped)}
-    current = {IMAGE + name for name in ledger.images} | {path.lineage for path in ledger.optional}
+    current = {IMAGE + name for name in new.services_needing_images} | {path.lineage for path in ledger.optional}
     holders: dict[str, dict[ListedPoint, Contents]] = collections.defaultdict(dict)
     for point in sorted(points, key=lambda each: each.id, reverse=True):
         for item in (each for each in points[point] if not each.startswith(REMARKS)):

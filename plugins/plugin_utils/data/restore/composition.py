@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import is_named
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import Excludes
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import version1
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import SUBSTITUTE, marked
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
@@ -143,6 +144,8 @@ class Composition:
         """
         doubt = origin.doubts.get(lineage)
         copy = marked(origin.copies[lineage], doubt if doubt and doubt.flaw is not Flaw.COMPANION else None)
+        if copy.method == "dump":
+            copy = dataclasses.replace(copy, image_ids=_image_ids(origin.point, copy))
         if origin.point.id == self._base.id:
             return copy
         is_retired = lineage in self._retired and lineage not in self._scope.fixed
@@ -253,19 +256,23 @@ class Composition:
 
     def _best_images(self) -> tuple[list[SavedImage], set[str]]:
         """The newest images of each service, then those of older dumps; and the services that lack a selected one."""
-        selected = {*self._base.images_of, *(self._base.ledger.images if self._base.ledger else ())}
+        selected = {*self._base.images_of, *self._base.services_needing_images}
         wanted = selected.union(use.service for copy in self._copies if copy.point for use in copy.uses)
-        dumps, images = self._dump_origins(), []
+        images = []
+        dumped: dict[JudgedPoint, set[str]] = collections.defaultdict(set)  #: the services with a dump from each
+        for copy in self._copies:
+            if copy.method == "dump":
+                dumped[self._origins[copy.lineage]].update(use.service for use in copy.uses if not use.read_only)
         found: dict[str, set[str]] = collections.defaultdict(set)  #: the IDs of images, by service
         for origin in dict.fromkeys([*self._points, *self._scope.fixed.values()]):
             if self._base.ledger is None and not self._base.is_complete:
                 wanted.update(origin.point.images_of)
-            lacking = {name for name in wanted if not found[name] or dumps.get(name) is origin}
+            lacking = {name for name in wanted if not found[name] or name in dumped[origin]}
             if origin.point is self._scope.archived:
                 lacking.update(origin.point.images_of)
             for image in origin.images:
                 if names := [name for name in image.services if name in lacking and image.id not in found[name]]:
-                    images.append(dataclasses.replace(image, services=names))
+                    images.append(dataclasses.replace(image, services=names, digests=_digests(origin.point, image)))
                     for name in names:
                         found[name].add(image.id)
         return images, {name for name in selected if not found[name]}
@@ -302,3 +309,21 @@ class Composition:
                 lines.append(f"{each.data} on {each.hostname}: no recovery point has it")
         damaged = sorted(self._lacking_images.intersection(self._base.images_of))
         return lines + [f"the image of {name}: the repository has lost some of its content" for name in damaged]
+
+
+def _image_ids(point: Point, copy: Copy) -> list[str]:
+    """The images that the services of a copy had on its node, whether or not the point has saved them."""
+    ids = []
+    for use in copy.uses:
+        origin = point.image_origins.get(use.service)
+        saved = [image.id for image in point.images_of.get(use.service, ()) if copy.node_id in image.node_ids]
+        ids += saved or (origin.ids if origin else [])
+    return ids
+
+
+def _digests(point: Point, image: SavedImage) -> list[str]:
+    """The digests of a saved image. Before release 1.3.0, a point had them only in the specs of its services."""
+    if image.digests is not None:
+        return image.digests
+    references = (ImageReference.parse(point.services[name].image) for name in image.services)
+    return sorted({f"{reference.name}@{reference.digest}" for reference in references if reference.digest})

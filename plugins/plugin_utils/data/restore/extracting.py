@@ -97,12 +97,12 @@ def _raw_dump(copy: Copy, attempted: str) -> SnapshotStep:
 def _files(play: Play, point: Point, copy: Copy) -> tuple[SnapshotStep, list[ImageStep]]:
     """The step that extracts the files of a copy.
 
-    A dump needs its other volumes too. A saved image goes by its ID: its tag may be that of another version by now.
+    A dump needs its other volumes too.
     """
     service = dumping_service(point, copy)
     others = [each for each in point.copies if service and each.snapshot == copy.snapshot and each is not copy]
     step = snapshot_step(play, point, [RestoreTarget(each, "", each.source) for each in (copy, *others)])
-    saved = saved_image(point, service, copy.node_id)
+    saved = saved_image(point, service, copy)
     if saved is None:
         return step, []
-    return dataclasses.replace(step, image=saved.id), [ImageStep.of(saved)]
+    return step, [ImageStep.of(saved)]

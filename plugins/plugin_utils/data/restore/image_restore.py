@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import collections
+import dataclasses
 import functools
 import itertools
 import re
@@ -46,7 +47,10 @@ def parse_request(values: t.Iterable[t.Any]) -> tuple[list[Selector], list[Selec
 def current_image(point: Point, service: Service, node_ids: t.Collection[str]) -> SavedImage | None:
     """The saved image that a service names now, preferably in the version that one of these nodes had."""
     own = (each for each in point.images_of.get(service.name, ()) if each.matches(service.facts.image))
-    return max(own, key=lambda each: any(key in node_ids for key in each.node_ids), default=None)
+    digest = service.facts.image.partition("@")[2]
+    return max(
+        own, key=lambda image: (image.id == digest, any(key in node_ids for key in image.node_ids)), default=None
+    )
 
 
 class ImageRestore:
@@ -81,7 +85,7 @@ class ImageRestore:
             nodes = self._nodes_for(service)
             for host in dict.fromkeys(self._swarm.hosts[key] for key in nodes):
                 image = t.cast(SavedImage, current_image(self._point, service, self._former_ids.get(host, ())))
-                self.images.append((host, image))
+                self.images.append((host, dataclasses.replace(image, optional_node_ids=[])))
             self.lines += [warning(image.limitation)] if image.limitation else []
             self._add_start(service, nodes)
 
@@ -97,11 +101,24 @@ class ImageRestore:
             raise Refused(
                 attempted, cause, f"The point has: {known}" if known else "Save images with swarm_data_images"
             )
+        saved = self._without_unrequested(saved)
         for service in (each for each in saved if not current_image(point, each, ())):
             names = ", ".join(next(iter(each.tags), each.id[:19]) for each in point.images_of[service.name])
             cause = f"service {service.name} uses {service.facts.image}, but recovery point {point.id} has {names}"
             raise Refused(attempted, cause, "Deploy the service with that image first, or set swarm_recovery_point")
         return saved
+
+    def _without_unrequested(self, services: list[Service]) -> list[Service]:
+        """A pattern that matches requested images leaves out those saved by default, whose services may be broken."""
+        origins = self._point.image_origins
+        names = {service.name for service in services}
+        unrequested = {name for name in names & origins.keys() if origins[name].saving == "default"}
+        unrequested.difference_update(self._point.ledger.images if self._point.ledger else ())
+        if not unrequested or unrequested == names:
+            return services
+        selectors = ",".join(f"image/{name}" for name in sorted(unrequested))
+        self.lines.append(f"Images that were saved by default will not be loaded. To load them, name {selectors}")
+        return [service for service in services if service.name not in unrequested]
 
     def _has_data(self, service: Service) -> bool:
         return bool(local_data(service.spec, self._swarm.workloads.policy))

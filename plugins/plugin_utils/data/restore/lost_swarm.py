@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import posixpath
 import typing as t
@@ -12,13 +13,16 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import version1
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_outlook import image_outlook
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_data import DataMovedSinceBackup
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import older_dump_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import OptionalTargets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
     Environments,
@@ -52,6 +56,7 @@ class DataPlan:
     refusals: list[str] = dataclasses.field(default_factory=list)  #: why some dumps are not restored
     refused_services: list[str] = dataclasses.field(default_factory=list)  #: the names of those that mount them
     outdated: dict[str, list[DataCopy]] = dataclasses.field(default_factory=dict)  #: see DataMovedSinceBackup
+    without_image: list[str] = dataclasses.field(default_factory=list)  #: the services whose local image is not saved
 
     @classmethod
     def of(
@@ -90,10 +95,34 @@ class DataPlan:
             *moved.lines,
             *optional.lines,
             *(recreation_lines(point, succession) if is_wanted(()) else ()),
+            *map(warning, older_dump_warnings(point, copies)),
             *restoring.network_lines(point, wanted),
             *(warning(image.limitation) for image in images if image.limitation),
         ]
+        plan._add_lost_images(point, is_wanted)
         return plan
+
+    def _add_lost_images(self, point: Point, is_wanted: t.Callable[[t.Collection[str]], bool]) -> None:
+        """Name the images that blank hosts can neither load nor pull."""
+        services = collections.defaultdict(list)
+        for name, origin in point.image_origins.items():
+            if is_wanted([name]) and (problem := image_outlook(point, name).problem):
+                services[problem].append(name)
+                if not origin.is_registry_on_node:  # an unrecognized service may still bring that registry back
+                    self.without_image.append(name)
+        for problem, names in services.items():
+            self.lines.append(
+                warning(f"{problem}. {', '.join(names)} can start only where you build or load that image")
+            )
+
+    def unstartable_services(self, play: Play) -> list[str]:
+        """The services that lack their image, or by the dry run the source of a bind mount."""
+        names = set(self.without_image)
+        for host, steps in self.hosts.items():
+            checked = play.outcome("data_checked", DataRestoreResult, host).value or DataRestoreResult()
+            for path in checked.missing_paths:
+                names.update(steps.required_paths.get(path, ()))
+        return sorted(names)
 
     def _without_refused(
         self, play: Play, point: Point, targets: t.Sequence[RestoreTarget], environments: Environments | None

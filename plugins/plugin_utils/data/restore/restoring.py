@@ -95,10 +95,15 @@ class ImageStep:
     snapshot: str
     size: int
     tags: list[str]
+    digests: list[str] = dataclasses.field(default_factory=list)
+    allocated: int = 0
+    optional: bool = False
 
     @classmethod
     def of(cls, image: SavedImage) -> ImageStep:
-        return cls(image.id, image.snapshot, image.size, image.tags)
+        return cls(
+            image.id, image.snapshot, image.size, image.tags, image.digests or [], image.allocated, image.is_optional
+        )
 
 
 @dataclasses.dataclass
@@ -121,8 +126,9 @@ class HostSteps:
         return [snapshot.data[0].source for snapshot in self.snapshots if snapshot.optional]
 
     @property
-    def has_only_optional_paths(self) -> bool:
-        return bool(self.snapshots) and all(snapshot.optional for snapshot in self.snapshots) and not self.images
+    def has_only_optional_work(self) -> bool:
+        work = [*(snapshot.optional for snapshot in self.snapshots), *(image.optional for image in self.images)]
+        return bool(work) and all(work)
 
 
 def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: t.Mapping[str, str]) -> str:
@@ -174,14 +180,34 @@ def host_steps(
         steps[target.host].older[str(target.data)] = older_data(point, copy)
         steps[target.host].points[str(target.data)] = copy.point or point.id
         steps[target.host].users[str(target.data)] = sorted({use.service for use in copy.uses})
+    by_host = collections.defaultdict(list)
+    for host, wanted in images:
+        by_host[host].append(wanted)
     for (host, dummy), own in by_snapshot.items():
         steps[host].snapshots.append(snapshot_step(play, point, own, environments))
-    loaded = set()
-    for host, image in images:
-        if (host, image.snapshot) not in loaded:
-            loaded.add((host, image.snapshot))
-            steps[host].images.append(ImageStep.of(image))
+        if image := saved_image(point, dumping_service(point, own[0].copy), own[0].copy):
+            by_host[host].append(dataclasses.replace(image, optional_node_ids=[]))
+    for host, saved in by_host.items():
+        steps[host].images = _image_steps(point, saved)
     return {host: dataclasses.replace(own, hostname=play.infos[host].hostname) for host, own in steps.items()}
+
+
+def _image_steps(point: Point, images: t.Iterable[SavedImage]) -> list[ImageStep]:
+    """One step for each image ID. The first image gets a shared tag, so those that are named by digest come last."""
+
+    def is_pinned(image: SavedImage) -> bool:
+        return all(origin and "@" in origin.reference for origin in map(point.image_origins.get, image.services))
+
+    steps: dict[str, ImageStep] = {}
+    for step in map(ImageStep.of, sorted(images, key=is_pinned)):
+        first = steps.get(step.id, step)
+        steps[step.id] = dataclasses.replace(
+            first,
+            tags=list(dict.fromkeys([*first.tags, *step.tags])),
+            digests=sorted({*first.digests, *step.digests}),
+            optional=first.optional and step.optional,
+        )
+    return list(steps.values())
 
 
 def _with_currency(targets: t.Sequence[RestoreTarget]) -> list[RestoreTarget]:
@@ -239,23 +265,24 @@ def snapshot_step(
     command = restore_command(play, point, name, (environments or {}).get(name))
     if command.refusal:
         raise Refused(f"restore the dump of {point.describe(first)}", command.refusal)
-    image = image_of(point, name, first.node_id)
+    image = image_of(point, name, first)
     return SnapshotStep(first.snapshot, first.entry, data, command.script, image, command.user, command.environment)
 
 
-def saved_image(point: Point, service: str, node_id: str) -> SavedImage | None:
-    """The saved image of a service: preferably the one that has made its dump, in the version that a node had."""
+def saved_image(point: Point, service: str, copy: Copy) -> SavedImage | None:
+    """The saved image of a service, preferably the version of a copy's node. A dump gets only the one that has made it."""
+    images = (image for image in point.images_of.get(service, ()) if image.id in copy.image_ids or not copy.image_ids)
     return max(
-        point.images_of.get(service, ()),
-        key=lambda image: (image.matches(point.services[service].image), node_id in image.node_ids),
+        images,
+        key=lambda image: (image.matches(point.services[service].image), copy.node_id in image.node_ids),
         default=None,
     )
 
 
-def image_of(point: Point, service: str, node_id: str) -> str:
-    """The name by which a host finds the image of a service, once a saved one is loaded."""
-    saved = saved_image(point, service, node_id)
-    return next(iter(saved.tags), saved.id) if saved else point.services[service].image
+def image_of(point: Point, service: str, copy: Copy) -> str:
+    """The image that restores and checks a copy. A saved one goes by its ID, because its tag may have moved."""
+    saved = saved_image(point, service, copy)
+    return saved.id if saved else point.services[service].image
 
 
 def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
@@ -289,8 +316,9 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
         outcome = play.outcome(name, DataRestoreResult, host)
         if outcome.value:
             add_result(described, host, own, outcome.value, is_done=is_done)
-        elif own.has_only_optional_paths:
-            described.lines.append(warning(f"{host} cannot get {', '.join(own.optional_paths)}: {outcome.cause}"))
+        elif own.has_only_optional_work:
+            missing = [*own.optional_paths, *(["its saved images"] if own.images else [])]
+            described.lines.append(warning(f"{host} cannot get {', '.join(missing)}: {outcome.cause}"))
         elif own.required_paths and not (own.snapshots or own.images):
             described.lines.append(warning(f"{host}: the sources of its bind mounts were not checked: {outcome.cause}"))
         else:
@@ -305,6 +333,7 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
         row = {"NODE": host, "DATA": f"image {image}", heading: verb}
         reports.lines.append(with_brief(f"{host}: {verb} image {image}", row))
     reports.problems += [f"{host}: {problem}" for problem in result.failed_images.values()]
+    reports.lines += [warning(f"{host}: {problem}") for problem in result.skipped_images.values()]
     for data in (each for each in result.data if each.action != "postponed"):
         if data.action == "kept" and data.was_postponed:
             reports.problems.append(f"{host}: {_used_early(data, steps)}")

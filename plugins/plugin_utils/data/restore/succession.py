@@ -128,8 +128,8 @@ class Succession:
         answering = [host for host, info in self.infos.items() if not info.is_silent]
         pairs = []
         for image in images:
-            own = [self.hosts[key] for key in image.node_ids if self.hosts.get(key) in answering]
-            pairs += [(host, image) for host in own or answering]
+            own = [(self.hosts[key], image.as_on(key)) for key in image.node_ids if self.hosts.get(key) in answering]
+            pairs += own or [(host, image) for host in answering]
         return pairs
 
     def _require_hosts(self, point: Point, copies: t.Iterable[Copy]) -> None:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import functools
+import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference
@@ -26,16 +27,21 @@ class SwarmImages:
         for facts in swarm.facts.values():
             for image in facts.images:
                 # The classic store has a digest only after a pull or a push.
-                names = image.repositories if facts.keeps_digests else [name for name in image.names if "@" in name]
+                pulled = [ImageReference.parse(name).repository for name in image.names if "@" in name]
+                names = image.repositories if facts.keeps_digests else pulled
                 if names is not None:
-                    known = self._repositories.setdefault(image.id, set())
-                    known.update(ImageReference.parse(name).repository for name in names)
+                    self._repositories.setdefault(image.id, set()).update(names)
 
     def versions(self, service: Service) -> dict[str, ImageInfo]:
         """The image with which each node runs a service, or would run it, by node ID."""
         reference = ImageReference.parse(service.facts.image)
         found = {node_id: images.find(service.facts.id, reference) for node_id, images in self._nodes.items()}
         return {node_id: image for node_id, image in found.items() if image}
+
+    def next_version(self, service: Service, node_id: str) -> ImageInfo | None:
+        """The image with which a node would start the next task of a service, unless it pulls another."""
+        images = self._nodes.get(node_id)
+        return images.find("", ImageReference.parse(service.facts.image)) if images else None
 
     def origin(self, service: Service, versions: t.Collection[ImageInfo]) -> ImageOrigin:
         reference = ImageReference.parse(service.facts.image)
@@ -50,7 +56,9 @@ class SwarmImages:
 
     def _source(self, reference: ImageReference, ids: t.Sequence[str]) -> t.Literal["registry", "local", "unknown"]:
         known = [self._repositories[image_id] for image_id in ids if image_id in self._repositories]
-        is_local = any(reference.repository not in repositories for repositories in known)
+        # containerd records a registry without its port.
+        names = {reference.repository, re.sub(r":\d+/", "/", reference.repository)}
+        is_local = any(map(names.isdisjoint, known))
         if reference.digest:
             # A deployment takes the digest from a registry, but the containerd store also accepts a local image's ID.
             return "unknown" if is_local and reference.digest in ids else "registry"

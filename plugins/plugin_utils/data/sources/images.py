@@ -31,6 +31,9 @@ class WantedImages:
     notes: list[str] = dataclasses.field(default_factory=list)  #: warnings
     origins: dict[str, ImageOrigin] = dataclasses.field(default_factory=dict)  #: of all services, by name
 
+    def read_from(self, node_id: str) -> list[SavedImage]:
+        return [image for image in self.images.values() if image.node_ids[0] == node_id]
+
 
 @dataclasses.dataclass(frozen=True)
 class _ImageUse:
@@ -75,7 +78,7 @@ def wanted_images(selection: DataSelection, selectors: t.Sequence[Selector]) -> 
             wanted.undumped.add(name)
         wanted.origins[name] = dataclasses.replace(origin, saving="requested") if required else origin
         for node_id, image in versions.items():
-            if node_id in required:
+            if node_id in required or origin.source != "registry":
                 uses[image.id].append(_ImageUse(service, node_id, image, is_optional=node_id not in required))
     wanted.images = {image_id: _image_for(own, selection, wanted.selected) for image_id, own in uses.items()}
     return wanted

@@ -326,7 +326,8 @@ def with_full_ids(point: Point, listed: t.Sequence[str]) -> Point:
         found = [each for each in by_start[given[:_SHORTEST_ID]] if each.startswith(given)]
         if len(found) == 1:
             full[given] = found[0]
-    missing = point.names_of(point.snapshots - full.keys())
+    optional = {image.snapshot for image in point.images if image.is_optional}
+    missing = point.names_of(point.snapshots - full.keys() - optional)
     return dataclasses.replace(
         point,
         copies=[

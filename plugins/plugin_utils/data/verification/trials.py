@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restori
     RestoreTarget,
     SnapshotStep,
     dumping_service,
-    saved_image,
+    image_of,
     snapshot_step,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import (
@@ -139,7 +139,7 @@ class Trials:
         step = TrialStep(
             [],
             check=command.script,
-            image=_image(self._point, service, copies[0].node_id),
+            image=image_of(self._point, service, _decisive_copy(copies)),
             user=command.user,
             mounts=[MountStep(each.copy.kind, each.copy.source, each.target, each.subpath) for each in mounts],
             environment=command.environment,
@@ -200,8 +200,7 @@ class Trials:
         if not service:
             return snapshot_step(self._play, self._point, targets)
         environment = self._environment(service, [(copy, use) for copy in copies for use in copy.uses])
-        step = snapshot_step(self._play, self._point, targets, {} if environment is None else {service: environment})
-        return dataclasses.replace(step, image=_image(self._point, service, copies[0].node_id))
+        return snapshot_step(self._play, self._point, targets, {} if environment is None else {service: environment})
 
 
 def _by_task(mounts: t.Sequence[tuple[Copy, Use]]) -> list[list[tuple[Copy, Use]]]:
@@ -223,10 +222,6 @@ def _task_in(source: str, template: str) -> str:
     return match[1] if match and match.groups() else source
 
 
-def _image(point: Point, service: str, node_id: str) -> str:
-    """The image for a test restore.
-
-    A saved image is referenced by ID, because its tag may name another version on the verifying host.
-    """
-    saved = saved_image(point, service, node_id)
-    return saved.id if saved else point.services[service].image
+def _decisive_copy(copies: t.Sequence[Copy]) -> Copy:
+    """The copy whose image checks a task's data. A dump is checked in the image that restores it."""
+    return max(copies, key=lambda copy: copy.method == "dump")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks of the state directories: free space and snapshot size."""
+"""Checks of the state directories and image stores: free space and snapshot size."""
 
 from __future__ import annotations
 
@@ -23,6 +23,13 @@ def check_state_directories(context: Context) -> Findings:
             what = f"{state.path} has {mebibytes_text(state.free)} free; the minimum is {mebibytes_text(options.free_space)}"
             remedy = f"Free up space: a manager with a full disk stops, and may lose its raft log. {FREE_SPACE_SAFELY}"
             yield Finding("disk_space", severity, what, host, remedy=remedy)
+        if state.image_store_free is not None and state.image_store_free < options.free_space:
+            what = (
+                f"the image store {state.image_store} has {mebibytes_text(state.image_store_free)} free; "
+                f"the minimum is {mebibytes_text(options.free_space)}"
+            )
+            remedy = f"Free up space: pulls and the writes of containers fail when it is full. {FREE_SPACE_SAFELY}"
+            yield Finding("disk_space", "warning", what, host, remedy=remedy)
         if state.free_inodes is not None and state.free_inodes < _FEW_INODES:
             what = f"the file system of {state.path} has {state.free_inodes} free inodes, and no container starts without any"
             remedy = f"Find the directory with many small files: du --inodes -x / | sort -n | tail. {FREE_SPACE_SAFELY}"

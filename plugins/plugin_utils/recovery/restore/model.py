@@ -84,6 +84,7 @@ class RestorePlan(Plan):
     through: str  #: the manager that the other nodes join; empty if check mode leaves it unrestored
     restore: bool = False  #: whether the archive is applied now
     restore_data: bool = False  #: whether data is restored before that
+    unstartable: list[str] = dataclasses.field(default_factory=list)  #: see Expected
     late: LateData = dataclasses.field(default_factory=LateData)  #: the part of it for which the swarm does not wait
     tidy: bool  #: whether to clean up after an earlier run
     check_point: bool = False  #: whether to compare the running swarm with restore_at

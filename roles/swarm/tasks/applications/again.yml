@@ -25,6 +25,7 @@
   quorate.swarm.swarm_info:
     gather: []
     await_services: "{{ __swarm_applications.steps[item].services }}"
+    unstartable_services: "{{ __swarm_applications.steps[item].unstartable }}"
     ended_tasks: "{{ __swarm_applications.steps[item].ended_tasks }}"
     settle_timeout: "{{ __swarm_applications.seconds }}"
   loop: "{{ __swarm_applications.steps | list }}"

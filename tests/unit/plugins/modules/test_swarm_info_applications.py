@@ -181,3 +181,21 @@ def test_the_inspection_can_wait_for_the_end_of_a_probation(swarm, monkeypatch, 
     result = swarm.info(gather=["applications"], await_probation=[service])
     assert swarm.clock.now - swarm.began == seconds
     assert bool(result["applications"]["on_probation"]) is (service == "id-other")
+
+
+@pytest.mark.parametrize(
+    ("expected", "age", "error", "waits"),
+    [
+        ({"id-db": ["id-w1"]}, 1, "No such image: db:1", False),
+        ({"id-db": ["id-w1"]}, 1, 'invalid mount config for type "bind": bind source path does not exist: /a', False),
+        ({"id-db": ["id-w1", "id-new"]}, 1, "No such image: db:1", True),
+        ({"id-db": ["id-w1"]}, 600, "No such image: db:1", True),
+        ({"id-db": ["id-w1"]}, 1, "network sandbox join failed", True),
+        ({}, 1, "No such image: db:1", True),
+    ],
+)
+def test_the_wait_ends_when_all_nodes_confirm_that_a_service_cannot_start(
+    swarm: Swarm, expected: dict[str, list[str]], age: int, error: str, waits: bool
+) -> None:
+    swarm.add(age, age, state="rejected", desired="shutdown", error=error)
+    assert (swarm.waited(unstartable_services=expected) > 100) is waits

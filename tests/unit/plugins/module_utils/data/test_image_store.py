@@ -34,3 +34,21 @@ def test_without_that_process_the_default_root_counts_if_it_exists(tmp_path, mon
     assert found(tmp_path, CONTAINERD) == tmp_path / "docker"
     (tmp_path / "containerd").mkdir()
     assert found(tmp_path, CONTAINERD) == tmp_path / "containerd"
+
+
+def test_the_labels_of_containerd_name_the_repositories_of_an_image(monkeypatch):
+    label = "containerd.io/distribution.source"
+    listing = (
+        "DIGEST\tSIZE\tAGE\tLABELS\nsha256:1\t895B\t2 seconds\t-\n"
+        f"sha256:2\t400B\t2 days\t{label}.docker.io=library/a,b/c,containerd.io/gc.ref.content.l.0=sha256:1,{label}.hub=d\n"
+    )
+    monkeypatch.setattr(store, "run_program", lambda *arguments, **options: listing)
+    assert store.source_repositories({"DriverStatus": CONTAINERD}) == {
+        "sha256:1": [],
+        "sha256:2": ["docker.io/library/a", "docker.io/b/c", "hub/d"],
+    }
+
+
+def test_without_ctr_no_origin_is_known(monkeypatch, tmp_path):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert store.source_repositories({"DriverStatus": CONTAINERD}) == {}

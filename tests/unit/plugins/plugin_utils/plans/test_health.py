@@ -352,6 +352,11 @@ FINDINGS: dict[str, tuple[Infos, dict[str, Any], list[tuple[str, str, str]]]] = 
         ],
     ),
     "disk space": (changed("m2", "state_directory", free=(1 << 30) - 1), {}, [("disk_space", "warning", "m2")]),
+    "image store full": (
+        changed("m2", "state_directory", image_store="/var/lib/containerd", image_store_free=0),
+        {},
+        [("disk_space", "warning", "m2")],
+    ),
     "disk full": (changed("m2", "state_directory", free=CRITICAL_FREE_SPACE - 1), {}, [("disk_space", "error", "m2")]),
     "snapshot": (
         changed("m2", "state_directory", snapshot_size=(256 << 20) + 1),

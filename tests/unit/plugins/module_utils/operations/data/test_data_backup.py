@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import threading
+from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -36,7 +37,7 @@ def _node(tmp_path, monkeypatch):
 @pytest.fixture(name="back_up")
 def _back_up(run_module, node, repository):
     def back_up(*groups, **options):
-        return run_module(swarm_data_backup.main, groups=groups, **node.options, **repository.options, **options)
+        return run_module(swarm_data_backup.main, groups=groups, **node.options, **{**repository.options, **options})
 
     return back_up
 
@@ -344,3 +345,34 @@ def test_a_network_volume_is_stored_without_its_password_and_snapshots(
     listed = repository.restic("ls", "--quiet", stored(result)["media"]["snapshot"])
     assert listed.split() == [b"/data", b"/data/a"]
     assert "pause writer" in node.events and "hidden" not in str(result)
+
+
+@pytest.mark.parametrize(("size", "cause"), [(0, "archive breaks off"), (1 << 60, "are needed")])
+def test_an_extra_image_never_fails_the_run(back_up, node, size, cause):
+    node.docker.set(output_limit=2000)
+    image = node.docker.add(Image())
+    result = back_up(extra_images=[{"id": image, "size": size}])
+    assert not result.get("failed") and not result["images"] and cause in result["skipped_images"][image]
+
+
+def test_an_image_is_exported_again_only_if_the_repository_has_lost_it(back_up, node, tmp_path):
+    (tmp_path / "own").mkdir()
+    repository = Repository(tmp_path / "own")
+    image = node.docker.add(Image())
+    packs = Path(repository.options["repository"], "data")
+
+    def store(earlier):
+        (stored,) = back_up(images=[image], image_snapshots={image: earlier}, **repository.options)["images"]
+        assert stored["snapshot"] != earlier and stored["size"] == len(Image().archive)
+        assert repository.restic("dump", stored["snapshot"], "/stream") == Image().archive
+        return stored["snapshot"], sum("save" in call for call in node.docker.calls)
+
+    first, exports = store("0" * 64)
+    assert exports == 1
+    with_content = list(packs.glob("*/*"))
+    second, exports = store(first)
+    assert exports == 1
+    for pack in with_content:
+        pack.unlink()
+    repository.restic("rebuild-index")
+    assert store(second)[1] == 2

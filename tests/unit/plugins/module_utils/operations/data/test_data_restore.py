@@ -263,3 +263,29 @@ def test_only_missing_parents_get_the_recorded_modes_whatever_the_umask(node, st
     finally:
         os.umask(umask)
     assert [stat.S_IMODE(each.stat().st_mode) for each in list(path.parents)[:3]] == [*expected, 0o711]
+
+
+def test_a_dump_is_restored_in_its_saved_image_although_the_tag_has_moved(node, stored, docker):
+    newer = docker.add(Image(b"newer"), "db:1")
+    image = stored.image()
+    assert actions(node.restore(stored.dump(volume("db"), image=image["id"]), images=[image])) == ["restored"]
+    assert [call[call.index("--") + 1] for call in docker.calls if "run" in call] == [image["id"]]
+    assert docker.state["tags"] == {"db:1": newer}
+
+
+@pytest.mark.parametrize("flaw", [{"allocated": 1 << 60}, {"snapshot": "0" * 64}])
+def test_an_image_that_cannot_be_loaded_fails_a_restore_unless_it_is_optional(node, stored, flaw):
+    tree = stored.tree(volume("files"))
+    assert node.restore(tree, images=[stored.image(**flaw)])["failed"]
+    images = [stored.image(optional=True, **flaw)]
+    result = node.restore(tree, images=images, state="downloaded")
+    assert (list(result["skipped_images"]), result["failed_images"], result["images"]) == (["db:1"], {}, [])
+    assert actions(node.restore(tree, images=images, state="moved")) == ["restored"]
+
+
+@pytest.mark.parametrize(("store", "verbs"), [("containerd", ["pull", "load"]), ("classic", ["load"])])
+def test_the_containerd_store_tries_to_pull_a_lost_digest_before_the_load(node, stored, docker, store, verbs):
+    docker.set(store=store)
+    node.api.answers["/info"][1]["DriverStatus"] = [["driver-type", f"io.{store}.snapshotter.v1"]]
+    assert node.restore(images=[stored.image(digests=[f"db@sha256:{'c' * 64}"])])["images"] == ["db:1"]
+    assert [word for call in docker.calls for word in call if word in ("pull", "load")] == verbs

@@ -72,7 +72,13 @@ def dump(repository, script="cat > /volume/rows", size=4000, **more):
 
 
 def saved(repository, store, tags=()):
-    return {"id": IMAGE.ids[store], "snapshot": repository.ids["image"], "size": len(IMAGE.archive), "tags": list(tags)}
+    return {
+        "id": IMAGE.ids[store],
+        "snapshot": repository.ids["image"],
+        "size": len(IMAGE.archive),
+        "tags": list(tags),
+        "digests": [],
+    }
 
 
 def trial(position, check, source, subpath="", **more):
@@ -189,7 +195,8 @@ def test_a_restored_image_gets_only_its_free_tags(node, repository, old, new):
     loader = downloader(node, repository, image)
     assert loader.lacks(image)
     assert loader.load(image) == IMAGE.ids[new]
-    assert node.docker.state["tags"] == {**before, "app:2": IMAGE.ids[new]}
+    alias = image["id"].replace("sha256", "quorate-swarm-restored")
+    assert node.docker.state["tags"] == {**before, "app:2": IMAGE.ids[new], alias: IMAGE.ids[new]}
     assert not loader.lacks(image) and not loader.renamed_problem(image)
 
 
@@ -216,3 +223,11 @@ def test_the_problem_of_an_image(node, repository, monkeypatch, name, answer, wo
     monkeypatch.setattr(Engine, "distribution", mock.Mock(side_effect=answer))
     problem = downloader(node, repository).image_problem(name)
     assert words in problem and bool(problem) == bool(words)
+
+
+@pytest.mark.parametrize("tag", ["app:1", "public:1"])
+def test_an_optional_image_that_does_not_fit_gives_way_to_a_local_or_pulled_one(verify, node, repository, tag):
+    node.docker.set(registry={"public:1": "sha256:1"})
+    image = {**saved(repository, "classic", [tag]), "optional": True, "allocated": 1 << 60}
+    results = verify([dump(repository, image=image["id"])], [{"snapshots": [0]}], images=[image])
+    assert results == [("restored", "")]

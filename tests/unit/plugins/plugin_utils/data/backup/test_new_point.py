@@ -79,3 +79,14 @@ def test_only_a_service_that_is_dumped_has_a_restore_command(method, recorded):
     """Otherwise it could be given the dump of a service with which it shares a volume."""
     point = manifest(settings={"method": method, "dump": "out", "restore": "in", "check": "test"})
     assert (point.services["queue"].restore, point.services["queue"].check) == (recorded, "test")
+
+
+@pytest.mark.parametrize(
+    "result", [{"failed": True, "msg": "no restic"}, {"skipped_images": {"sha256:1": "no restic"}}]
+)
+def test_an_image_that_is_saved_by_default_neither_fails_a_point_nor_counts_as_a_selection(result):
+    task_results = {"archived": {"m1": ARCHIVE}, "fetched": {"m1": {"checksum": "abc"}}, "saved": {"w1": result}}
+    play = data_play(app("web"), images={"w1": [ImageInfo("sha256:1", [], ["id-web"])]}, task_results=task_results)
+    new = NewPoint(play, swarm_of(play).swarm, CREATED)
+    assert new.is_empty and new.manifest().is_complete
+    assert new.image_notes() == ["The image of web was not saved from w1. no restic"]

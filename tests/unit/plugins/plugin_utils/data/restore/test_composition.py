@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     CopyBaseline,
     Flaw,
+    ImageOrigin,
     KnownData,
     Ledger,
     Review,
@@ -28,6 +29,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.history import PointHistory, Wanted
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_outlook import image_outlook
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import older_dump_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import image_of
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_history import History as Backups
@@ -75,7 +78,13 @@ class Shelf:
 
     def history(self, wanted="latest", **more):
         listed = [
-            ListedPoint(each.id, "blue", each.is_complete, each.id, contents=str([one.source for one in each.copies]))
+            ListedPoint(
+                each.id,
+                "blue",
+                each.is_complete,
+                each.id,
+                contents=str([*(one.source for one in each.copies), *each.images_of]),
+            )
             for each in reversed(self.points)
         ]
         return PointHistory(self, choose(listed, wanted, []), listed, Wanted(wanted, **more))
@@ -192,12 +201,12 @@ def test_a_suspect_copy_is_better_than_a_damaged_one(shelf):
 
 
 def test_an_older_dump_comes_with_its_command_and_its_image(shelf):
-    images = [SavedImage(f"sha256:{each}", each, 1, [f"db:{each}"], ["db"], ["id-m1"]) for each in "12"]
+    images = [SavedImage(f"sha256:{each}", each, 1, [f"db:{each}"], ["db"], ["id-m1"], digests=[]) for each in "12"]
     shelf.add("rows", method="dump", images=images[:1])
     upgraded = dataclasses.replace(shelf.points[0].services["db"], image="db:2", restore="")
     shelf.add("rows!", images=images[1:], services={"db": upgraded})
     found = shelf.history().best().point
-    assert (found.services["db"].restore, image_of(found, "db", "id-m1")) == ("restore-db", "db:1")
+    assert (found.services["db"].restore, image_of(found, "db", found.copies[0])) == ("restore-db", "sha256:1")
     assert found.images == images[::-1]
 
 
@@ -257,3 +266,27 @@ def test_a_task_on_a_new_empty_volume_gets_its_real_data(tmp_path, event):
         swarm.downgrade()
     used = [each for each in swarm.read().copies if any(one.slots for one in each.uses)]
     assert sorted(map(swarm.content_of, used)) == [real, "new pages"]
+
+
+def version(number):
+    """The fields of a point that has saved a version of the local image db:1."""
+    image = SavedImage(f"sha256:{number}", str(number), 1, ["db:1"], ["db"], ["id-m1"])
+    return {"images": [image], "image_origins": {"db": ImageOrigin("db:1", [image.id], "local")}}
+
+
+def test_an_older_dump_keeps_its_image_when_the_tag_has_moved(shelf):
+    shelf.add("rows", method="dump", **version(17))
+    shelf.add("rows!", **version(18))
+    found = shelf.history().best().point
+    assert image_of(found, "db", found.copies[0]) == "sha256:17"
+    assert "had sha256:18" in next(older_dump_warnings(found, found.copies))
+
+
+@pytest.mark.parametrize(("now", "image"), [(17, "sha256:17"), (18, "db:1")])
+def test_the_image_of_an_older_point_counts_only_with_the_same_id(shelf, now, image):
+    shelf.add("rows", method="dump", **version(17))
+    shelf.add("rows", method="dump", image_origins=version(now)["image_origins"])
+    found = shelf.history().best().point
+    assert image_of(found, "db", found.copies[0]) == image
+    assert bool(image_outlook(found, "db").problem) == (now == 18)
+    assert not list(older_dump_warnings(found, found.copies))

@@ -9,11 +9,15 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import Reported, Statistics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import MovedTags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.revision import with_moved_tag
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore_data
-from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, copy_of, data_play, point_of, use
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, copy_of, data_play, point_of, swarm_of, use
 
 IMAGE = SavedImage("sha256:1", "saved", 1, ["web:latest"], ["web"], ["id-m1", "id-w1"])
 PAGES = copy_of("pages", "w1", use("web", "pages", 1))
@@ -83,3 +87,19 @@ def test_a_service_that_gets_data_and_stays_stopped_is_named(tasks):
     plan = restore_data.plan(play_of(app("web", "pages", on=tasks), PAGES, wanted="service/web"))
     for lines in (plan.description, plan.reminders):
         assert ("service web is scaled to 0, and stays stopped" in " ".join(lines)) is not bool(tasks)
+
+
+@pytest.mark.parametrize(
+    ("state", "names", "is_named"),
+    [("failed", [], True), ("running", [], False), ("failed", ["quorate-swarm-restored:1"], False)],
+)
+def test_the_way_back_is_given_if_a_service_fails_after_its_tag_has_moved(state, names, is_named):
+    web = app("web")
+    web.tasks[0]["Status"]["State"] = state
+    play = play_of(web, images={"w1": [ImageInfo("sha256:2", ["web:latest", *names], [])]})
+    plan = restore_data.plan(play)
+    command = "docker tag quorate-swarm-restored:1 web:latest"
+    assert (command in plan.description[0]) is is_named
+    assert ("quorate-swarm-restored:1" in plan.steps["w1"].images[0].tags) is is_named
+    finding = Finding("service_below_replicas", "error", "0 of 1", "web", remedy="Read its log")
+    assert (command in with_moved_tag(finding, MovedTags(swarm_of(play), point_of(images=[IMAGE]))).remedy) is is_named

@@ -17,7 +17,7 @@ def test_a_night_is_green_only_without_open_gaps(lab_factory, playbook, tmp_path
         host = lab.hosts["m1"]
         markers.create(host, "shop_db", "shop_data", "--label=quorate.swarm.backup.check=test -s /data/id")
         markers.create(host, "shop_web", "shop_uploads")
-        markers.create(host, "wiki", "wiki_data")
+        markers.create(host, "wiki", "wiki_data", "--label=quorate.swarm.backup=false")
         markers.create(host, "forum", "forum_data", "--mount=target=/data/base")
         markers.tasks(lab, 4)
         host.run("docker exec $(docker ps -qf name=forum) sh -c 'seq 99999 >/data/base/rows'")

@@ -10,7 +10,6 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Use
@@ -28,7 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_d
 
 def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
     swarm = selection.swarm
-    found = {name: ServiceNeeds(_is_working(service)) for name, service in swarm.services.items()}
+    found = {name: ServiceNeeds(service.is_working) for name, service in swarm.services.items()}
     by_mount = collections.defaultdict(list)
     for item in swarm.items:
         for use in comparison.uses_of(item):
@@ -44,15 +43,6 @@ def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
         remedy = f"Copy its content into a named volume, and mount that at {hidden.target}"
         found[hidden.service].data.append(DataNeed(hidden.node_id, HIDDEN, hidden.target, reason=reason, remedy=remedy))
     return Needs(found)
-
-
-def _is_working(service: Service) -> bool:
-    """A service that lacks only some of its tasks is working, and so is a job between two runs."""
-    facts = service.facts
-    running = sum(bool(replica.task) for replica in facts.replicas)
-    if facts.has_just_crashed and running < 2:
-        return False
-    return bool(running) or facts.activity in (Activity.RUNNING, Activity.RESTING)
 
 
 def _add_mount(

@@ -114,7 +114,7 @@ class _BlankRestore:
             was_working=needs.was_working,
             gaps=gaps,
             dependencies=sorted({*needs.dependencies, image.dependency} - {""}),
-            data=sorted(set(map(self._point.describe, copies))),
+            data=sorted({self._point.describe(copy) for copy in copies if not copy.is_optional}),
             data_time=min((copy.created for copy in copies), default=""),
         )
 

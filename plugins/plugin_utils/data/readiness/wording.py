@@ -47,7 +47,9 @@ def service_lines(readiness: Readiness, now: float) -> t.Iterator[str]:
     for service in readiness.services:
         parts = [service.outcome if service.was_working else f"was not running, and {service.outcome}"]
         if service.data_time:
-            parts.append(f"data {age_text(now - moment(service.data_time))} old, {service.tested}")
+            parts.append(f"data {age_text(now - moment(service.data_time))} old")
+        if service.tested:
+            parts.append(service.tested)
         parts += [f"depends on {name}" for name in service.dependencies]
         parts += [gap.problem for gap in service.gaps if gap not in service.alarms]
         yield detail(f"service {service.name} {'; '.join(parts)}")

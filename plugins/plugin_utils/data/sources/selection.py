@@ -78,7 +78,9 @@ class DataSelection:
             for name, service in swarm.services.items()
         }
         self.notes = [each.note for name, each in self.settings.items() if each.note and self.is_service_selected(name)]
-        self.notes += map(_unprotected_note, self.unprotected_bind_mounts)
+        for item in self.unprotected_bind_mounts:  # the readiness covers those of working services
+            if not any(swarm.services[use.service].is_working for use in item.writers):
+                self.notes.append(_unprotected_note(item))
         self.doubtful_nodes: list[str] = []
         self.failures = [
             *self._service_problems(),

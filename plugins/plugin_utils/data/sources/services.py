@@ -14,6 +14,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import ObjectName, names_of
@@ -45,6 +46,15 @@ class Service:
     @property
     def is_global(self) -> bool:
         return any(mode.startswith("Global") for mode in self.spec["Mode"])
+
+    @property
+    def is_working(self) -> bool:
+        """A service that lacks only some of its tasks is working, and so is a job between two runs."""
+        facts = self.facts
+        running = sum(bool(replica.task) for replica in facts.replicas)
+        if facts.has_just_crashed and running < 2:
+            return False
+        return bool(running) or facts.activity in (Activity.RUNNING, Activity.RESTING)
 
     @property
     def has_run(self) -> bool:

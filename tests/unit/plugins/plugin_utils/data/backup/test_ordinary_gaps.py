@@ -10,6 +10,7 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_needs import needs_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.tests.unit.data_history import History
@@ -118,5 +119,13 @@ def test_a_search_that_a_node_has_not_answered_proves_nothing():
     ],
 )
 def test_all_warns_of_a_writable_bind_mount_without_a_backup(mounted, options, warns):
-    notes = select(app("app", mounted), **options).notes
+    failed = app("app", mounted)
+    failed.tasks[0]["Status"]["State"] = "failed"
+    notes = select(failed, **options).notes
     assert ["/etc/dokploy on w1" in note for note in notes] == [True] * warns
+
+
+def test_for_a_working_service_that_warning_is_left_to_the_readiness():
+    selection = select(app("app", "/etc/dokploy"))
+    (need,) = needs_of(selection, compare(selection)).services["app"].data
+    assert "swarm_data_bind_mounts" in need.reason and not selection.notes

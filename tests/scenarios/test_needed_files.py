@@ -8,6 +8,8 @@ from __future__ import annotations
 from helpers import markers
 from helpers.markers import Site
 
+from quorate_lab.process import wait_until
+
 README = ("swarm_data_select=all", "swarm_data_bind_mounts=true")
 SERVICE = "docker service create --quiet --no-resolve-image --stop-grace-period=1s"
 
@@ -46,7 +48,7 @@ def test_services_find_their_files(lab_factory, playbook, tmp_path):
         m1.docker("service", "rm", "odd")
         second = site.run("backup_data", *README, "swarm_data_select=all,/opt/edge").stdout
         assert "New read-only" not in second and "Add /opt/edge" not in second
-        assert "2 of 2 services would return" in second
+        assert "will not return: bind mount" in first and "will not return: bind mount" not in second
         assert "5 of 5 copies" in site.run("verify_backup", "verify_backup_data=true", "verify_backup_host=m1").stdout
 
         m1.run("echo edited >/opt/db.conf")
@@ -66,6 +68,8 @@ def test_services_find_their_files(lab_factory, playbook, tmp_path):
             "recreate by hand the standalone container proxy of m1: image busybox, mount /opt/edge:/etc/edge"
             in restored
         )
+        # Swarm moves the task once it has given up on the worker.
+        wait_until(lambda: fresh.docker("ps", "--quiet", "--filter=name=web"), timeout=240, what="web", interval=2)
         seen = fresh.run("docker exec $(docker ps -qf name=web) cat /opt/web/site.conf /opt/web/rules/a").stdout
         assert seen.split() == ["site", "rule"]
         assert fresh.run("cat /opt/edge/acme.json; stat -c %a /opt/web/site.conf").stdout.split() == ["key", "640"]

@@ -10,11 +10,12 @@ Some services are lost for good, so this episode is a history of its own.
 from __future__ import annotations
 
 import random
+import time
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from soak import applications, promises
-from soak.episodes.operator import fresh_engine, run_in
+from soak.episodes.operator import break_dump, fresh_engine
 from soak.image_registry import ImageRegistry, serving
 from soak.outcomes import GONE, OLDER, RETURNS, Outcome, forecast_is_true, outcome_of
 from soak.promises import Run, Violation
@@ -66,8 +67,8 @@ def forecast(session: Session) -> None:
         if _FAILED_DUMP in world.services:
             backups.append(world.ledger.due())
             session.attempt(_backup(world))
-            session.note(f"the dump of {_FAILED_DUMP} fails")
-            run_in(session, world.services[_FAILED_DUMP], f"touch {applications.DUMP_LOCK}; sleep 2")
+            break_dump(session, world.services[_FAILED_DUMP])
+            time.sleep(2)  # for a record that the first dump lacks
         backups.append(world.ledger.due())
         forecasts = _last_backup(session)
         run = _recover(session, registry)
@@ -75,7 +76,9 @@ def forecast(session: Session) -> None:
     for name, service in world.services.items():
         session.report(forecast_is_true(service, forecasts.get(name), outcomes[name]))
     _judge_restore(session, run, outcomes)
-    session.note("; ".join(f"{name} {outcome.kind}" for name, outcome in outcomes.items()))
+    session.note(
+        "; ".join(f"{name} {outcome.kind}" for name, outcome in outcomes.items() if not world.services[name].is_broken)
+    )
 
 
 def _install(world: World, registry: ImageRegistry) -> None:

@@ -7,9 +7,10 @@
 from __future__ import annotations
 
 from soak import papers, promises
-from soak.applications import CORRUPT, DUMP_LOCK
+from soak.applications import CORRUPT
 from soak.episodes.operator import (
     back_up,
+    break_dump,
     data_restore,
     data_stacks,
     lose_all_hosts,
@@ -173,8 +174,7 @@ def failed_dump(session: Session) -> None:
     service = choose(session, is_database)
     back_up(session)
     ordinary_day(session)
-    session.note(f"the dump of {service.name} fails")
-    run_in(session, service, f"touch {DUMP_LOCK}")
+    break_dump(session, service)
     session.play(Request("backup_data", must_succeed=False))
     if session.rng.random() < 0.5:
         session.operate(data_restore(session, data_stacks(world)))

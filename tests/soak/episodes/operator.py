@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from helpers.backup import is_healthy
 from soak import papers, promises
+from soak.applications import DUMP_LOCK
 from soak.problems import LEFT
 from soak.promises import Run, Violation
 from soak.records import Record
@@ -212,6 +213,13 @@ def run_in(session: Session, service: Service, script: str) -> str:
     (task,) = [task for task in session.world.observe().tasks if task.service == service.name]
     enter = ["nsenter", f"--target={task.pid}", "--mount", "/bin/sh", "-ec", script]
     return session.world.lab.hosts[task.host].run(enter).stdout
+
+
+def break_dump(session: Session, service: Service) -> None:
+    """With userns-remap, only the container's own users can create the lock."""
+    session.note(f"the dump of {service.name} fails")
+    task = next(task for task in session.world.observe().tasks if task.service == service.name)
+    session.world.lab.hosts[task.host].docker("exec", task.container, "touch", DUMP_LOCK)
 
 
 def papers_of(session: Session, service: Service) -> dict[str, str]:

@@ -111,9 +111,7 @@ class DataPlan:
                 if not origin.is_registry_on_node:  # an unrecognized service may still bring that registry back
                     self.without_image.append(name)
         for problem, names in services.items():
-            self.lines.append(
-                warning(f"{problem}. {', '.join(names)} can start only where you build or load that image")
-            )
+            self.lines.append(warning(f"{problem}. {', '.join(names)} cannot start until you supply that image"))
 
     def unstartable_services(self, play: Play) -> list[str]:
         """The services that lack their image, or by the dry run the source of a bind mount."""

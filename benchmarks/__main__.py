@@ -39,7 +39,7 @@ def main() -> None:
     )
     parser.add_argument("--files", type=int, default=DATA_FILES, help="of the data figures (default: %(default)s)")
     parser.add_argument(
-        "--against", type=Path, metavar="PATH", help="the collections path of another build, for the figure outage"
+        "--against", type=Path, metavar="PATH", help="the collections path of another build, for outage and data_repeat"
     )
     options = parser.parse_args()
     if options.megabytes < 1 or options.files < 10:

@@ -48,6 +48,8 @@ FIGURES = (
     "restore_anywhere",
     *DATA_FIGURES,
     "data_second_backup",
+    "data_repeat",
+    "data_history",
     "data_large",
     "data_late",
     "data_planning",
@@ -233,7 +235,7 @@ class Bench:
         self.count = count
         self.megabytes = megabytes
         self.files = files
-        #: The collections path of each build that the figure "outage" compares.
+        #: The collections path of each build that the figures "outage" and "data_repeat" compare.
         self.builds = {THIS_BUILD: ROOT / "build"}
         #: Megabytes that backups have taken at most, by the size of the state.
         self.peaks: dict[str, list[float]] = {}

@@ -18,6 +18,7 @@ from pathlib import Path
 
 from ansible.module_utils.common.warnings import warn
 
+from ..archive.restic_cache import cache_directory
 from ..archive.restic_program import (
     INCOMPLETE,
     FilesVanished,
@@ -85,11 +86,15 @@ def total_seconds(params: t.Mapping[str, t.Any]) -> float:
 class DataRepository:
     """Stores and reads snapshots. Reading takes no lock, so it works with read-only credentials."""
 
-    def __init__(self, params: t.Mapping[str, t.Any]) -> None:
+    def __init__(self, params: t.Mapping[str, t.Any], own_cache: str = "") -> None:
+        """With `own_cache`, restic uses the subdirectory of this name instead of its usual cache."""
         inherited = {name: value for name, value in os.environ.items() if name not in OWN_VARIABLES}
         environment = environment_of({**params, "repository_file": None, "password_file": None}, inherited)
         # Without a limit restic prints 60 lines of progress a second.
         environment["RESTIC_PROGRESS_FPS"] = "0.5"
+        self.cache = cache_directory(environment) / own_cache
+        if own_cache:
+            environment["RESTIC_CACHE_DIR"] = str(self.cache)
         limits = bandwidth_options(upload=params.get("limit_upload", 0), download=params.get("limit_download", 0))
         stall = params.get("stall_timeout", 0)
         self._restic = ResticProgram(environment, timeout=total_seconds(params), options=limits, stall=stall)

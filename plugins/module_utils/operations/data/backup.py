@@ -81,6 +81,7 @@ class DataBackup:
             with self._steps.step("open the repository"):
                 self._uploads.open(check=self._host.check)  # before any application is paused
             self._store_all()
+            self._uploads.trim_cache()
             patience = max(0, min(self._params["wait_timeout"], self._uploads.seconds_left))
             self._result.notes += [
                 f"{name} is still unhealthy after its pause, and Swarm will not replace it. Check the application"

@@ -13,6 +13,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...archive.restic_cache import trim_trees
 from ...data.incremental.live_tree import LiveTree
 from ...data.incremental.parents import Parent, Parents
 from ...data.locations import Location
@@ -56,12 +57,17 @@ class Uploads:
         # restic outlasts the command of a dump, so that the error names a dump that hangs.
         self._repository = DataRepository({**params, "transfer_timeout": params["transfer_timeout"] + ENDING_TIME})
         self._snapshots: set[str] = set()
+        self._began = time.time()
 
     def open(self, *, check: bool) -> None:
         """Verify that the repository opens. Check mode only checks that restic is installed. Raises SwarmError."""
         self._repository.require_program()
         if not check:
             self._snapshots = self.repository("the data of this node").snapshot_ids()
+
+    def trim_cache(self) -> None:
+        """Limit restic's cache of this repository. What this run has added stays, because the next one continues from it."""
+        trim_trees(self._repository.cache, self._snapshots, keep_since=self._began)
 
     @property
     def at_once(self) -> int:

@@ -36,8 +36,8 @@ def relay_refusal(repository: Repository) -> Refused:
 
 
 @contextlib.contextmanager
-def run_relay(repository: Repository, password: str) -> t.Iterator[Server]:
-    """Serve the repository read-only during the block. Raises SwarmError and OSError."""
+def run_relay(repository: Repository, password: str, listings: rest_relay.Listings | None = None) -> t.Iterator[Server]:
+    """Serve the repository read-only during the block, with `listings` as for serve_relay(). Raises SwarmError and OSError."""
     if not can_relay(repository):
         raise relay_refusal(repository)
     with contextlib.ExitStack() as stack:
@@ -46,7 +46,7 @@ def run_relay(repository: Repository, password: str) -> t.Iterator[Server]:
             own_password = secrets.token_hex(16)
             rclone = _start_rclone(stack, repository, own_password)
             address, environment = address_of(rclone.port, own_password), {}
-        relay = stack.enter_context(rest_relay.serve_relay(address, password, environment))
+        relay = stack.enter_context(rest_relay.serve_relay(address, password, environment, listings))
         yield relay
         if rclone and rclone.last_error:
             relay.last_error = rclone.last_error

@@ -193,6 +193,15 @@ class Repository:
         """restic on the controller."""
         return self._program(self._restic_environment(part), self._limits)
 
+    def with_cache(self, directory: Path | str) -> Repository:
+        """The same repository, for restic on the controller with another cache. It is not for node_options()."""
+        return dataclasses.replace(self, environment={**self.environment, "RESTIC_CACHE_DIR": str(directory)})
+
+    def restic_at(self, address: str, cache: Path) -> ResticProgram:
+        """restic on the controller, for a view of VOLUMES at another address."""
+        variables = {"RESTIC_REPOSITORY": address, "RESTIC_CACHE_DIR": str(cache)}
+        return self._program({**self._restic_environment(VOLUMES), **variables}, self._limits)
+
     def restic_with_source(self, source: Repository, address: str, credentials: t.Mapping[str, str]) -> ResticProgram:
         """restic for copies into VOLUMES, from the VOLUMES of another repository at this address."""
         of_source = {"RESTIC_FROM_REPOSITORY": address, "RESTIC_FROM_PASSWORD": source.node_password}

@@ -30,11 +30,19 @@ _LISTING = {"Accept": "application/vnd.x.restic.rest.v2"}
 #: Seconds for which the server may be silent.
 _TIMEOUT = 120
 
+#: By a directory of the repository, such as `snapshots`, the size of each of its files.
+Listings = t.Mapping[str, t.Mapping[str, int]]
+
 
 @contextlib.contextmanager
-def serve_relay(address: str, password: str, environment: t.Mapping[str, str]) -> t.Iterator[Server]:
-    """Relay the repository at rest:URL. `environment` has the variables with which restic would reach it."""
-    with _Relay(address.removeprefix("rest:"), password, environment) as relay:
+def serve_relay(
+    address: str, password: str, environment: t.Mapping[str, str], listings: Listings | None = None
+) -> t.Iterator[Server]:
+    """Relay the repository at rest:URL. `environment` has the variables with which restic would reach it.
+
+    The relay answers with `listings` in place of those of the server. The caller may add to them while it runs.
+    """
+    with _Relay(address.removeprefix("rest:"), password, environment, listings) as relay:
         thread = threading.Thread(target=relay.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
         thread.start()
         try:
@@ -51,6 +59,19 @@ def status_of_config(port: int, password: str) -> int:
         return connection.getresponse().status
 
 
+def list_files(port: int, password: str, directory: str) -> dict[str, int]:
+    """The size of each file that a relay lists in a directory of its repository. Raises OSError."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=2 * _TIMEOUT)) as connection:
+        try:
+            connection.request("GET", f"/{directory}/", headers={"Authorization": _basic(USER, password), **_LISTING})
+            answer = connection.getresponse()
+            if answer.status != 200:
+                raise OSError(f"the storage answered HTTP {answer.status}")
+            return {entry["name"]: entry["size"] for entry in json.load(answer)}
+        except (http.client.HTTPException, ValueError, TypeError, KeyError) as error:
+            raise OSError(f"the storage sent no listing of protocol version 2: {error}") from error
+
+
 def _basic(user: str, password: str) -> str:
     return f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}"
 
@@ -58,7 +79,8 @@ def _basic(user: str, password: str) -> str:
 class _Relay(http.server.ThreadingHTTPServer):
     request_queue_size = 64  # restic opens several connections at once
 
-    def __init__(self, url: str, password: str, environment: t.Mapping[str, str]) -> None:
+    def __init__(self, url: str, password: str, environment: t.Mapping[str, str], listings: Listings | None) -> None:
+        self.listings = {} if listings is None else listings
         parts = urllib.parse.urlsplit(url)
         self.url = f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.rstrip('/')}"
         if parts.username:
@@ -117,10 +139,20 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             self.send_error(401)
         elif not _PATH.fullmatch(self.path):
             self.send_error(404)
+        elif self.path.strip("/") in relay.listings:
+            self._send_listing(relay.listings[self.path.strip("/")])
         else:
             self._pass_on()
 
     do_HEAD = do_GET
+
+    def _send_listing(self, sizes: t.Mapping[str, int]) -> None:
+        body = json.dumps([{"name": name, "size": size} for name, size in sizes.items()]).encode()
+        self.send_response(200)
+        self.send_header("Content-Type", _LISTING["Accept"])
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
 
     def _pass_on(self) -> None:
         relay = self.server

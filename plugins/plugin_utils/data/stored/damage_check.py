@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage i
     RepositoryDamage,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import ID, find_losses, read_file
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.nightly_check import find_new_losses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 
 _TAGS, _FILE = f"quorate-swarm-damage,version={VERSION}", "damage.json"
@@ -79,7 +80,10 @@ class DamageCheck:
         `read_errors` is what a check that read the packs has printed. Those that it names are read again.
         """
         before = self._read_record()
-        losses = find_losses(self._volumes, read_errors, before.corrupt_packs)
+        if before or read_errors:
+            losses = find_losses(self._volumes, read_errors, before.corrupt_packs)
+        else:
+            losses = find_new_losses(self._repository)
         damage = RepositoryDamage()
         if losses:
             packs = [*losses.missing_packs, *losses.corrupt_packs]

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 
 #: The ID of a file, a snapshot or a piece of content, as restic prints it in full or shortened.
 ID = re.compile(r"\b[0-9a-f]{8,64}\b")
+CHECK = ("check", "--quiet", "--no-lock", "--with-cache")
 _SHORTEST_ID = 8
 #: A pack ends with the length of its header, in so many bytes (restic's design document, Pack Format).
 _TRAILER = 4
@@ -111,7 +112,7 @@ def _repeated_errors(restic: ResticProgram) -> list[ResticFailed]:
     errors = []
     for dummy in range(2):
         try:
-            restic.run(["check", "--quiet", "--no-lock", "--with-cache"])
+            restic.run(CHECK)
         except ResticFailed as error:
             errors.append(error)
         else:

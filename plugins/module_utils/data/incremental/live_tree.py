@@ -21,6 +21,10 @@ from .parents import Parent, Parents
 
 #: restic compares each path with each pattern. With more of them, it is quicker to read everything.
 _MOST_LEFT_OUT = 20_000
+#: Nanoseconds that restic roughly takes for one such comparison, to open a file, and to read a byte.
+_COMPARISON_TIME = 40
+_FILE_TIME = 100_000
+_BYTE_TIME = 10
 #: Each pass adds a range of doubt, and only a look at the snapshot shows which are no longer needed.
 _MOST_DOUBTS = 30
 
@@ -30,11 +34,17 @@ class _TreeSurvey:
     """The state of a tree before a backup pass."""
 
     digest: int = 0
+    entries: int = 0
     size: int = 0
     new_size: int = 0  #: of the files that have changed since the parent
     last_change: int = 0  #: the newest ctime after the barrier; 0 if there is none
     doubtful: list[bytes] = dataclasses.field(default_factory=list)  #: files that the parent may have wrongly
     recent: list[bytes] = dataclasses.field(default_factory=list)  #: other files with a ctime after the barrier
+
+    def is_worth_leaving_out(self, files: int) -> bool:
+        """Whether the patterns for so many files cost less than the alternative, which at worst reads the whole tree."""
+        reading = self.entries * _FILE_TIME + self.size * _BYTE_TIME
+        return files <= _MOST_LEFT_OUT and files * self.entries * _COMPARISON_TIME <= reading
 
 
 class LiveTree:
@@ -168,6 +178,7 @@ class LiveTree:
         has_doubts, stored_at = bool(self._doubts), self._parent.barrier if self._parent else 0
         for path, status in walk(self.root, self.excludes, is_live=True):
             survey.digest = hash((survey.digest, path, stamp(status)))
+            survey.entries += 1
             is_recent = self._is_recent(status)
             if is_recent:
                 survey.last_change = max(survey.last_change, status.st_ctime_ns)
@@ -182,7 +193,7 @@ class LiveTree:
                 survey.recent.append(path)
 
     def _store(self, left_out: t.Sequence[bytes], tags: t.Sequence[str] = ()) -> None:
-        if len(left_out) > _MOST_LEFT_OUT or b"" in left_out:
+        if not self._before.is_worth_leaving_out(len(left_out)) or b"" in left_out:
             left_out = []
             if self._before.doubtful:
                 self.start_afresh()

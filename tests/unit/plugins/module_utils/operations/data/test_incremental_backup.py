@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic_cache
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.data import local_copy, trees
 from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental import (
@@ -400,3 +401,32 @@ class TestHopelessPause:
         monkeypatch.setattr(disk, "room", lambda place: 0)
         node.stay_quiet()
         assert not node.attempt(check=True).get("failed")
+
+
+def test_the_cache_keeps_the_last_night_and_other_repositories(node, tmp_path, monkeypatch):
+    def night():
+        node.back_up(environment=[f"RESTIC_CACHE_DIR={tmp_path}/kept"])
+        return set(tmp_path.glob("kept/*/data/*/*"))
+
+    foreign = tmp_path / "kept/other/data/00/pack"
+    foreign.parent.mkdir(parents=True)
+    foreign.write_text("trees")
+    node.after_pass = lambda: (node.tree / "log").write_bytes(os.urandom(10))
+    first = night()
+    second = night()
+    monkeypatch.setattr(restic_cache, "TREES_LIMIT", 0)
+    third = night()
+    assert first < second and second & third == {foreign} and len(third) > 1
+
+
+@pytest.mark.parametrize(
+    ("patterns", "entries", "size", "expected"),
+    [
+        (5000, 30_000, 6 * 10**6, False),
+        (15_000, 10**6, 10**10, False),
+        (15_000, 10**6, 10**12, True),
+        (500, 10**6, 0, True),
+    ],
+)
+def test_busy_files_are_left_out_only_if_that_is_cheaper_than_reading_everything(patterns, entries, size, expected):
+    assert live_tree._TreeSurvey(entries=entries, size=size).is_worth_leaving_out(patterns) == expected

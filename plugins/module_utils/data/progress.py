@@ -16,6 +16,8 @@ from pathlib import Path
 from ..listing import duration_text, size_text
 from . import workspace
 
+#: restic's default size of a pack.
+PACK_SIZE = 16 << 20
 #: Seconds over which the rate is averaged.
 _RECENT = 60
 #: Seconds. Over less time, a rate would be meaningless.
@@ -64,6 +66,17 @@ class Meter:
             if rate and done < self.total:
                 line += f", about {duration_text((self.total - done) / rate)} left"
         self._show(line)
+
+
+class UploadMeter(Meter):
+    """restic backup reports what it has read, which is some packs ahead of what has arrived. So the end has no estimate."""
+
+    def update(self, done: int) -> None:
+        if self.total and self.total - done < PACK_SIZE:
+            amount = f"{size_text(min(done, self.total))} of {size_text(self.total)}"
+            self._show(f"{self._subject}: {amount} read, still uploading")
+        else:
+            super().update(done)
 
 
 class _Lines(io.RawIOBase):

@@ -33,7 +33,7 @@ from ..errors import CopyFailed, Refused
 from ..host.disk import require_reserve
 from ..parsing.excludes import NOTHING, Excludes, literal
 from . import links, note_tags, selinux
-from .progress import Meter, line_by_line
+from .progress import Meter, UploadMeter, line_by_line
 from .restic_version import version_of
 from .trees import OWN_PREFIX
 
@@ -207,7 +207,7 @@ class DataRepository:
         return self._store(path, [f"--parent={parent}", "--ignore-inode", "--ignore-ctime"])
 
     def _store(self, path: Path, options: t.Sequence[str]) -> DataSnapshot:
-        output, gap = _BackupOutput(Meter(f"storing {self._subject}", self._total)), None
+        output, gap = _BackupOutput(UploadMeter(f"storing {self._subject}", self._total)), None
         command = [*self._backup, *(["--no-scan"] if self._version >= _NO_SCAN else []), *options, "--", path.name]
         try:
             self._restic.run(command, directory=path.parent, output=line_by_line(output.take))
@@ -233,7 +233,7 @@ class DataRepository:
 
     def store_stream(self, source: t.IO[bytes]) -> DataSnapshot:
         """Store what a pipe delivers. restic cannot tell whether the writer has failed, so the caller has to."""
-        output = _BackupOutput(Meter(f"storing {self._subject}", self._total))
+        output = _BackupOutput(UploadMeter(f"storing {self._subject}", self._total))
         command = [*self._backup, "--stdin", f"--stdin-filename={STREAM}"]
         self._restic.with_stall(self._stream_stall).run_once(command, source=source, output=line_by_line(output.take))
         return output.snapshot()

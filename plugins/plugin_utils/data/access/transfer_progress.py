@@ -14,7 +14,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.progress import Meter, progress_file
+from ansible_collections.quorate.swarm.plugins.module_utils.data.progress import PACK_SIZE, Meter, progress_file
 
 #: Seconds between two lines.
 INTERVAL = 20.0
@@ -45,16 +45,13 @@ def follow_node(connection: t.Any, show: Show) -> t.Iterator[None]:
 class ResticCopyProgress:
     """Follows restic copy, which counts only packs, and those for each snapshot. The total is therefore an estimate."""
 
-    #: restic's default size of a pack.
-    _PACK = 16 << 20
-
     def __init__(self, subject: str, show: Show) -> None:
         self._subject, self._show, self._shown = subject, show, time.monotonic()
         self._meter = Meter(subject, 0, self._show_in_turn)
 
     def take(self, line: bytes) -> None:
         if counts := re.search(rb"(\d+) / (\d+) packs copied", line):
-            done, total = (int(each) * self._PACK for each in counts.groups())
+            done, total = (int(each) * PACK_SIZE for each in counts.groups())
             if total != self._meter.total:
                 self._meter = Meter(self._subject, total, self._show_in_turn)
             self._meter.update(done)

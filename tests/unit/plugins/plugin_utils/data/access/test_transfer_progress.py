@@ -41,3 +41,13 @@ def test_no_rate_is_estimated_from_an_instant(monkeypatch):
     shown = []
     progress.Meter("copying", 100 * 10**6, shown.append).update(50 * 10**6)
     assert shown == ["copying: 50.0 MB of 100.0 MB"]
+
+
+def test_an_upload_that_is_read_but_not_sent_has_no_estimate(monkeypatch):
+    monkeypatch.setattr(progress, "time", SimpleNamespace(monotonic=iter([0, 10, 20]).__next__))
+    shown = []
+    meter = progress.UploadMeter("storing", 52_432_896, shown.append)
+    meter.update(10_000_000)
+    meter.update(52_428_800)
+    assert shown[0].endswith("1.0 MB/s, about 42 s left")
+    assert shown[1] == "storing: 52.4 MB of 52.4 MB read, still uploading"

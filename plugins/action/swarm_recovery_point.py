@@ -129,6 +129,8 @@ class ActionModule(ActionBase):
 
 
 def _repository_for(step: str, settings: Settings) -> Repository:
+    if step in ("read_each", "read_part"):  # a verification reads as a new controller would
+        return repository_in_use(settings).with_cache(create_temporary_directory())
     if step not in ("prepare", "store", "copy"):
         return repository_in_use(settings)
     repository = main_repository(settings)

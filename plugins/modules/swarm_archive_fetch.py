@@ -50,6 +50,11 @@ options:
   folder:
     description: Directory on this host for intermediate files. Defaults to a temporary directory.
     type: path
+  use_cache:
+    description: Whether restic may use its cache on this host. The cache can hide damage that a new host would meet.
+    type: bool
+    default: true
+    version_added: 1.3.0
 requirements:
   - age, with O(recipients)
 seealso:
@@ -127,6 +132,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "recipients": {"type": "list", "elements": "str", "default": []},
     "relative_to": {"type": "path"},
     "folder": {"type": "path"},
+    "use_cache": {"type": "bool", "default": True},
 }
 
 

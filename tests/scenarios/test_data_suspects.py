@@ -98,7 +98,9 @@ def test_lost_packs_are_repaired_by_the_printed_commands(lab_factory, playbook, 
             max(repository.glob("volumes/data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
 
         def repair(run) -> None:
-            subprocess.run(["sh", "-c", re.search("RESTIC_PASSWORD=.+ rebuild-index", run.readable())[0]], check=True)
+            subprocess.run(
+                ["sh", "-c", re.search("RESTIC_PASSWORD=.+ rebuild-index --no-cache", run.readable())[0]], check=True
+            )
 
         lose_pack(main)
         said = failure_of(playbook(lab, "backup_data", site, check_rc=False))

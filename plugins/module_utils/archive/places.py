@@ -96,4 +96,6 @@ def place_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) ->
     """The place that the options of a module name (PLACE_ARGUMENTS), in the environment of its process."""
     if params["directory"]:
         return Directory(Path(params["directory"]))
-    return Restic(environment_of(params, environment), timeout=params["timeout"])
+    return Restic(
+        environment_of(params, environment), timeout=params["timeout"], use_cache=params.get("use_cache", True)
+    )

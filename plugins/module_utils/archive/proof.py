@@ -44,6 +44,8 @@ _UNINDEXED_CONTENT = re.compile(r"(?:blob|id) ([0-9a-f]{8,64}) not found in (?:i
 _REJECTED_INDEX = re.compile(
     r"Fatal: load <index/\w+>: invalid data returned|\((<|\\u003c)index/\S+\): invalid data returned\W*\Z"
 )
+#: The same anywhere in a message, and as restic check words it.
+_INVALID_INDEX = re.compile(r"(<|\\u003c)index/\S+: invalid data returned")
 #: How the system and rclone (lib/file/preallocate.go) report a full disk.
 NO_SPACE = re.compile(r"no space left on device|disk quota exceeded|too big for remaining disk space", re.IGNORECASE)
 #: The words of strerror(3) and of the docker command for trouble that a command would meet with any copy.
@@ -64,6 +66,11 @@ def says_no_repository(status: int, messages: str) -> bool:
 def rejects_index(messages: str) -> bool:
     """Whether restic has ended while it loaded the index. It has then neither read its input nor changed anything."""
     return bool(_REJECTED_INDEX.search(messages))
+
+
+def suspects_index(messages: str) -> bool:
+    """Whether an index file has arrived with a wrong hash. It is corrupt, or the reply was cut short."""
+    return bool(_INVALID_INDEX.search(messages))
 
 
 def shows_damage(error: SwarmError) -> bool:

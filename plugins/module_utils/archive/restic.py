@@ -29,8 +29,10 @@ class Restic:
     prepare() they do: the copy of another swarm may prune the repository at the same time.
     """
 
-    def __init__(self, environment: t.Mapping[str, str], *, timeout: float, prune: bool = True) -> None:
-        self._restic = ResticProgram(environment, timeout=timeout)
+    def __init__(
+        self, environment: t.Mapping[str, str], *, timeout: float, prune: bool = True, use_cache: bool = True
+    ) -> None:
+        self._restic = ResticProgram(environment, timeout=timeout, options=[] if use_cache else ["--no-cache"])
         self._prune = prune
         self._read_options = ["--no-lock"]
         #: The IDs of the snapshots that have each archive.

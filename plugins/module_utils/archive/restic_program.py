@@ -29,7 +29,7 @@ from ..host.files import sha256_of
 from ..host.time_limit import Observer, TimeLimit
 from ..parsing.destinations import parse_repository, without_credentials
 from ..wait import wait_for
-from .proof import rejects_index, says_no_repository
+from .proof import rejects_index, says_no_repository, suspects_index
 from .restic_cache import drop_rejected_files
 from .vanished_files import only_vanished
 
@@ -37,6 +37,11 @@ from .vanished_files import only_vanished
 READ_CONFIG = ("cat", "config", "--no-lock")
 #: A command that opens the repository, and removes only the locks of processes that have died.
 UNLOCK = ("unlock",)
+#: The cache would hide a corrupt index file from this command. Since restic 0.16 it is also named repair index.
+REBUILD_INDEX = ("rebuild-index", "--no-cache")
+_INDEX_ADVICE = (
+    "If the storage works and this recurs, an index file is corrupt, and restic rebuild-index --no-cache repairs it"
+)
 #: The exit status of rclone for a missing directory.
 RCLONE_NOT_FOUND = 3
 #: Seconds to wait while another restic holds the lock. Several swarms may be stored at the same time.
@@ -158,6 +163,8 @@ def failure(verb: str, status: int, text: str, *, has_vanished: bool = False) ->
         remedy = "Remove the keep rules if the storage is append-only"
     elif "unable to create lock" in low:
         remedy = "A backup needs write access to the repository"
+    elif suspects_index(text):
+        remedy = _INDEX_ADVICE
     elif is_absent:
         remedy = "Correct the repository, or create it: run restic init, or set initialize to true"
     elif "unable to open config file" in low:
@@ -186,13 +193,21 @@ class ResticProgram:
     """restic with the environment of one repository.
 
     Each command gets `options`. It may take `timeout` seconds, and `stall` seconds without progress unless that is 0.
+    `index_repair` says how to rebuild the index of this repository, for the errors that call for it.
     """
 
     def __init__(
-        self, environment: t.Mapping[str, str], *, timeout: float, options: t.Sequence[str] = (), stall: float = 0
+        self,
+        environment: t.Mapping[str, str],
+        *,
+        timeout: float,
+        options: t.Sequence[str] = (),
+        stall: float = 0,
+        index_repair: str = "",
     ) -> None:
         self._environment = dict(environment)
         self._timeout, self._options, self._stall = timeout, options, stall
+        self._index_repair = index_repair
         self._observe: Observer | None = None
 
     def with_timeout(self, seconds: float) -> ResticProgram:
@@ -348,6 +363,8 @@ class ResticProgram:
         if status:
             has_vanished = status == INCOMPLETE and only_vanished(stderr, directory or Path(os.sep))
             error = failure(command[0], status, text, has_vanished=has_vanished)
+            if self._index_repair and error.remedy == _INDEX_ADVICE:
+                error.remedy = f"{_INDEX_ADVICE}. {self._index_repair}"
             if output and output.seekable() and isinstance(error, RepositoryInUse):  # the next attempt starts afresh
                 output.seek(0)
                 output.truncate()

@@ -5,6 +5,7 @@
 #   swarm_fetched       another archive than swarm_archive
 #   swarm_fetched_point the archive of a recovery point, on the controller; it replaces all others
 #   swarm_fetched_from  another default for swarm_archive_on
+#   swarm_fetched_fresh true to read without restic's cache
 #   swarm_fetched_for   the cluster IDs that "latest" may refer to, [] for any; by default those of this host and of
 #                       swarm_archive_on. The operator's swarm_archive_cluster_id takes precedence
 - name: Find out which swarm the latest archive must belong to
@@ -35,6 +36,7 @@
          else __swarm_identities.results | default([]) | map(attribute='state_directory.cluster_id', default='')
               | select | unique | list }}
     to: "{{ inventory_hostname }}"
+    use_cache: "{{ not swarm_fetched_fresh | default(false) }}"
   delegate_to: >-
     {{ 'localhost' if swarm_fetched_point | default('')
        else lookup('quorate.swarm.setting', 'swarm_archive_on', default=swarm_fetched_from | default('localhost'))

@@ -8,6 +8,7 @@
         rolespec_validate: false
       vars:
         swarm_fetched_from: "{{ inventory_hostname }}"
+        swarm_fetched_fresh: true
         swarm_fetched_point: "{{ '' if __verify_backup_points is skipped else swarm_fetched }}"
 
     - name: Read the manifest

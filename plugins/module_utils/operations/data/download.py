@@ -78,8 +78,8 @@ DOWNLOAD_OPTIONS: dict[str, t.Any] = {
 class Downloader:
     """Reads from the repository of a module's options."""
 
-    def __init__(self, params: t.Mapping[str, t.Any]) -> None:
-        self.repository, self.docker = DataRepository(params), DockerCommand(params)
+    def __init__(self, params: t.Mapping[str, t.Any], own_cache: str = "") -> None:
+        self.repository, self.docker = DataRepository(params, own_cache), DockerCommand(params)
         self._engine = Engine.from_params(params)
         self.saved: dict[str, Json] = {image["id"]: image for image in params["images"]}
         self._loaded: dict[str, str] = {}  # the IDs here, by recorded ID

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import shutil
 import typing as t
 from pathlib import Path
 
@@ -37,7 +38,7 @@ class DataVerification:
     def __init__(self, host: Host) -> None:
         self._host, self._params = host, host.params
         self._volumes = Volumes(host.engine, host.state.path.parent)
-        self._downloader = Downloader(host.params)
+        self._downloader = Downloader(host.params, own_cache="quorate-swarm-verify")
         self._images = BorrowedImages(host.engine, self._volumes, self._downloader)
 
     def run(self) -> DataVerifyResult:
@@ -53,7 +54,8 @@ class DataVerification:
         return DataVerifyResult(not any(each.problem for each in results), results, steps_taken(self._host.steps))
 
     def _clean(self) -> None:
-        """Remove the temporary objects of this run and of killed runs."""
+        """Remove the temporary objects of this run and of killed runs. A cache would hide damage that a new host meets."""
+        shutil.rmtree(self._downloader.repository.cache, ignore_errors=True)
         if not self._host.check:
             self._downloader.docker.remove_one_off()
             self._images.give_back()

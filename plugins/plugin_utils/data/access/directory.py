@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keep the directory of swarm_data_repository usable when its disk fills up or loses power (docs/data_repository.md).
 
-Every `path` is that directory. Only its part `volumes` can be damaged: restic writes `points` itself, atomically.
+Every `path` is that directory. Only its part `volumes` can be left half written: restic writes `points` itself, atomically.
 """
 
 from __future__ import annotations
@@ -20,7 +20,11 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import NO_SPACE
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed, ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    REBUILD_INDEX,
+    ResticFailed,
+    ResticProgram,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_directory
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
@@ -209,6 +213,20 @@ def tidy(path: Path, volumes: t.Callable[[], ResticProgram]) -> list[str]:
     except (OSError, SwarmError) as error:
         warnings.append(f"The repair of {path} after a failed upload is not finished: {error}")
     return warnings
+
+
+def repair_points_index(path: Path, points: t.Callable[[], ResticProgram]) -> list[str]:
+    """Rebuild the index of `points` if a file of it is corrupt. Returns warnings, and raises nothing."""
+    repository = path / POINTS
+    try:
+        if not os.access(path, os.W_OK) or not damaged_files(repository, INDEX):
+            return []
+        with _take_turn(path), make_room_for_removal(path):
+            points().run_once(["unlock", "--quiet"])
+            points().run_once([*REBUILD_INDEX, "--quiet"])
+    except (OSError, SwarmError) as error:
+        return [f"The index of {repository} may be corrupt, and was not rebuilt. The next run tries again. {error}"]
+    return [f"Rebuilt the index of {repository}, because one of its files was corrupt. Check that disk"]
 
 
 def _clear_failed_uploads(path: Path, volumes: t.Callable[[], ResticProgram]) -> list[str]:

@@ -16,10 +16,12 @@ import math
 import os
 import re
 import secrets
+import shlex
 import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    REBUILD_INDEX,
     ResticProgram,
     bandwidth_options,
 )
@@ -59,6 +61,11 @@ _KEYS = frozenset(
         *_LIMITS,
         *KEEP,
     }
+)
+#: Prints Repository.node_password, given the user's password on standard input.
+_DERIVE = (
+    "import hashlib, sys; print(hashlib.scrypt(sys.stdin.buffer.read().strip(), salt=sys.argv[1].encode(), "
+    "n=32768, r=8, p=1, maxmem=2**26, dklen=32).hex())"
 )
 #: The backends that separate bucket and path by a colon.
 _BUCKET_ONLY = re.compile(r"(b2|azure|gs|swift):[^:]*")
@@ -191,7 +198,20 @@ class Repository:
 
     def restic(self, part: str) -> ResticProgram:
         """restic on the controller."""
-        return self._program(self._restic_environment(part), self._limits)
+        return self._program(self._restic_environment(part), self._limits, self.index_repair(part))
+
+    def index_repair(self, part: str) -> str:
+        """Instructions that end with the command which rebuilds the index of POINTS or VOLUMES. They have no secret."""
+        file = self.password_file or self.generated_password_file
+        steps = [] if file else ["Export the repository's password as PASSWORD."]
+        if not self.local_path:
+            steps.append("Give restic the credentials of the backend.")
+        password = f"cat {shlex.quote(file)}" if file else "printenv PASSWORD"
+        if part == VOLUMES:
+            password += f" | python3 -c '{_DERIVE}' 'quorate.swarm volumes'"
+        command = shlex.join(["restic", "-r", public_address(self.address(part)), *REBUILD_INDEX])
+        # The shell comment keeps the rest of a message out of the pasted command.
+        return " ".join([*steps, f"Run on the controller: RESTIC_PASSWORD=$({password}) {command} # deletes no packs"])
 
     def with_cache(self, directory: Path | str) -> Repository:
         """The same repository, for restic on the controller with another cache. It is not for node_options()."""
@@ -211,9 +231,13 @@ class Repository:
         limits = bandwidth_options(upload=self.limit_upload, download=download)
         return self._program(environment, limits)
 
-    def _program(self, environment: t.Mapping[str, str], options: t.Sequence[str]) -> ResticProgram:
+    def _program(
+        self, environment: t.Mapping[str, str], options: t.Sequence[str], index_repair: str = ""
+    ) -> ResticProgram:
         timeout = math.inf if self.stall_timeout else self.timeout
-        return ResticProgram(environment, timeout=timeout, options=options, stall=self.stall_timeout)
+        return ResticProgram(
+            environment, timeout=timeout, options=options, stall=self.stall_timeout, index_repair=index_repair
+        )
 
     def _restic_environment(self, part: str) -> dict[str, str]:
         password = self.password if part == POINTS else self.node_password

@@ -103,6 +103,9 @@ def apply_retention(
     """
     rules, pruned = catalog.repository.keep, Pruned()
     if not rules:
+        if listing.unreadable:
+            remedy = "If that recurs, copy these files back from another copy of the repository, or delete them"
+            pruned.lines.append(warning(f"restic cannot read {abridged(listing.unreadable)}. {remedy}"))
         return pruned
     listing.require_whole()
     if judgement.review.unread:

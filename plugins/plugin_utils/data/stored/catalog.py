@@ -74,7 +74,7 @@ class RepositoryListing:
 
     points: list[ListedPoint]  #: newest first
     snapshots: DataSnapshots
-    unreadable: list[str]  #: the snapshot files, of any swarm, that restic has skipped
+    unreadable: list[str]  #: the snapshot files, of any swarm, that restic has skipped or that are corrupt
     notes: Notes = dataclasses.field(default_factory=Notes)  #: of all swarms
 
     @property
@@ -117,8 +117,11 @@ class Catalog:
         return self.repository.restic(VOLUMES)
 
     def tidy(self) -> list[str]:
-        """Remove what failed uploads have left in a directory. Returns warnings."""
-        return directory.tidy(self._directory, lambda: self._volumes) if self._directory else []
+        """Remove what failed uploads have left in a directory, and rebuild a corrupt index. Returns warnings."""
+        if not self._directory:
+            return []
+        warnings = directory.tidy(self._directory, lambda: self._volumes)
+        return [*warnings, *directory.repair_points_index(self._directory, lambda: self._points)]
 
     def prepare(self, *, check_mode: bool, known: t.Container[str] = ()) -> bool:
         """Verify that both repositories open, or create them if that is allowed.
@@ -167,7 +170,7 @@ class Catalog:
         self.last_listing = listing.snapshots
         listed = listed_points(with_tags(listing.snapshots, POINT_TAG))
         is_explained = listing.is_whole or corrupt_snapshots(self.repository, POINTS).issuperset(listing.unreadable)
-        self.skipped = [] if is_explained else _skipped_files(POINTS, listing)
+        self.skipped = [] if is_explained else _snapshot_files(POINTS, listing.unreadable)
         if self.skipped and self._needs_all_points:
             raise CopyFailed(
                 "find the newest recovery point",
@@ -183,12 +186,17 @@ class Catalog:
             lambda: self._points.listing("--no-lock"),
             lambda: self._volumes.listing("--no-lock"),
         )
-        unreadable = [*_skipped_files(POINTS, of_points), *_skipped_files(VOLUMES, of_data)]
+        unreadable = [*self._unreadable_files(POINTS, of_points), *self._unreadable_files(VOLUMES, of_data)]
         self.last_listing = of_points.snapshots
         listed = listed_points(with_tags(of_points.snapshots, POINT_TAG, tag))
         return RepositoryListing(
             listed, DataSnapshots(with_tags(of_data.snapshots, tag)), unreadable, Notes.of(of_data.snapshots)
         )
+
+    def _unreadable_files(self, part: str, listing: Listing) -> list[str]:
+        """The snapshot files that restic has skipped, or could read only from its cache."""
+        cached = corrupt_snapshots(self.repository, part).intersection(snapshot["id"] for snapshot in listing.snapshots)
+        return _snapshot_files(part, [*listing.unreadable, *sorted(cached)])
 
     def read(self, listed: ListedPoint) -> Point:
         if listed.snapshot not in self._manifests:
@@ -306,8 +314,8 @@ def listed_points(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[ListedPo
     return points.newest_first(found)
 
 
-def _skipped_files(part: str, listing: Listing) -> list[str]:
-    return [f"{part}/snapshots/{each}" for each in listing.unreadable]
+def _snapshot_files(part: str, ids: t.Iterable[str]) -> list[str]:
+    return [f"{part}/snapshots/{name}" for name in ids]
 
 
 def _back_up(restic: ResticProgram, point: Point, tags: t.Iterable[str], staging: Path, names: t.Iterable[str]) -> None:

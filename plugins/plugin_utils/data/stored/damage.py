@@ -11,18 +11,12 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
-from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import public_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 
 VERSION = 1
 #: For the message of a failed task, in which Ansible would escape the quotes of a command.
 SEE_REPORT = "The repository is DAMAGED. The report above and quorate.swarm.list_backups say how to repair it."
-#: Prints Repository.node_password, given the user's password on standard input.
-_DERIVE = (
-    "import hashlib, sys; print(hashlib.scrypt(sys.stdin.buffer.read().strip(), salt=sys.argv[1].encode(), "
-    "n=32768, r=8, p=1, maxmem=2**26, dklen=32).hex())"
-)
 
 
 @dataclasses.dataclass(frozen=True, order=True)
@@ -88,18 +82,8 @@ class RepositoryDamage:
         if self.corrupt_packs:
             files = ", ".join(f"{VOLUMES}/data/{each[:2]}/{each}" for each in self.corrupt_packs)
             yield f"If not, move {files} out of the repository, and keep that for salvage."
-        file = repository.password_file or repository.generated_password_file
-        if not file:
-            yield "Export the repository's password as PASSWORD."
-        if not repository.local_path:
-            yield "Give restic the credentials of the backend."
-        source = f"cat {shlex.quote(file)}" if file else "printenv PASSWORD"
-        password = f"$({source} | python3 -c '{_DERIVE}' 'quorate.swarm volumes')"
-        address = shlex.quote(public_address(repository.address(VOLUMES)))
-        yield (
-            "After the following command, the next backup stores again whatever still exists. "
-            f"Run on the controller: RESTIC_PASSWORD={password} restic -r {address} rebuild-index"
-        )
+        yield "After the following command, the next backup stores again whatever still exists."
+        yield repository.index_repair(VOLUMES)
 
     def _removal(self, repository: Repository) -> t.Iterator[str]:
         if not self.snapshots:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import suspects_index
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
@@ -22,10 +23,13 @@ def with_proven_losses(repository: Repository, options: Json, result: Json) -> J
     untested = [number for number, trial in enumerate(trials) if trial["result"] == "untested"]
     if not untested:
         return result
+    for number in untested:
+        if suspects_index(problem := trials[number]["problem"]):
+            trials[number] = {**trials[number], "problem": f"{problem} {repository.index_repair(VOLUMES)}"}
     try:
         intact = _intact_snapshots(repository)
     except SwarmError:
-        return result
+        return {**result, "trials": trials}
     for number in untested:
         needed = (options["snapshots"][int(index)]["snapshot"] for index in options["trials"][number]["snapshots"])
         if not all(_is_among(snapshot, intact) for snapshot in needed):

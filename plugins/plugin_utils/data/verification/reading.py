@@ -11,7 +11,7 @@ import secrets
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage, suspects_index
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed, ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
@@ -53,6 +53,7 @@ def read_next_part(repository: Repository, parts: int, directory: Path, *, check
         elif damage := DamageCheck(repository).check(errors[VOLUMES].messages):
             problems.append(damage.describe(repository))
             is_damaged = True
+    problems += [error.remedy for error in errors.values() if suspects_index(error.messages)]
     read = ReadPart(repository.label, part, parts, " ".join(problems), is_damaged=is_damaged)
     try:
         _record(restic, records, parts, serial - 1 if problems else serial, directory)

@@ -11,6 +11,7 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic_program
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError, Unsettled
 from ansible_collections.quorate.swarm.plugins.module_utils.host import disk
@@ -231,3 +232,20 @@ def test_an_optional_image_that_does_not_fit_gives_way_to_a_local_or_pulled_one(
     image = {**saved(repository, "classic", [tag]), "optional": True, "allocated": 1 << 60}
     results = verify([dump(repository, image=image["id"])], [{"snapshots": [0]}], images=[image])
     assert results == [("restored", "")]
+
+
+def test_the_cache_of_the_host_hides_no_damage(run_module, node, tmp_path, monkeypatch):
+    monkeypatch.setattr(restic_program, "_INDEX_PAUSES", ())
+    (tmp_path / "own/data").mkdir(parents=True)
+    own = Repository(tmp_path / "own")
+    own.restic("backup", "data", cwd=tmp_path / "own")
+    own.ids = {"tree": json.loads(own.restic("snapshots", "--json"))[0]["id"]}
+    options = {**node.options, **own.options, "environment": [f"RESTIC_CACHE_DIR={tmp_path}/kept"]}
+    options.update(snapshots=[tree(own)], trials=[{"snapshots": [0]}])
+    assert run_module(swarm_data_verify.main, **options)["trials"][0]["result"] == "restored"
+    (index,) = tmp_path.glob("own/*/index/*")
+    index.chmod(0o600)
+    index.write_bytes(index.read_bytes()[:-4] + b"oops")
+    (result,) = run_module(swarm_data_verify.main, **options)["trials"]
+    assert result["result"] == "untested" and "rebuild-index" in result["problem"]
+    assert not os.listdir(tmp_path / "kept")

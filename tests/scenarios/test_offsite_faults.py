@@ -18,7 +18,9 @@ import itertools
 import multiprocessing
 import os
 import shutil
+import subprocess
 import traceback
+from unittest import mock
 
 import pytest
 from helpers.faulty_s3 import AFFIRMED, faulty_proxy
@@ -28,7 +30,9 @@ from helpers.stored_nights import KEPT, MAIN, SECONDARY, Site, content_of, id_of
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage
 from ansible_collections.quorate.swarm.plugins.module_utils.data.failures import is_interruption
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rclone_remote import remote_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import require_readable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import nightly_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.lost_copies import with_proven_losses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import read_overview
@@ -211,3 +215,29 @@ def test_a_lost_manifest_is_proven_and_passed_over(programs, paths, two_nights, 
         pack.unlink()
     shutil.rmtree(tmp_path / "controller")
     assert site.choose(MAIN).id == id_of(2)
+
+
+@pytest.mark.parametrize("programs", PATIENCE)
+def test_a_normal_night_on_s3_walks_no_old_trees_and_finds_a_lost_pack(
+    programs, paths, two_nights, tmp_path, monkeypatch
+):
+    monkeypatch.setattr("helpers.stored_nights.KEPT", 9)
+    walks = mock.Mock(wraps=nightly_check.find_losses)
+    monkeypatch.setattr(nightly_check, "find_losses", walks)
+    with s3_server_at("127.0.0.1", state.home()) as bucket:
+        stored = shutil.copytree(two_nights[0], bucket.directory / "swarm")
+        site = Site(bucket.repository(), tmp_path, {**bucket.environment, "PATH": paths[programs]})
+        for night in (3, 4):
+            assert site.back_up(night).point.is_complete and not site.copy(night).problems
+            assert walks.call_count == len(REPOSITORIES)
+
+        def lose_pack(name):
+            pack = max(stored.glob(f"{name}/volumes/data/*/*"), key=os.path.getsize)
+            remote = remote_of(site.repository(name), str(pack.relative_to(stored / name)))
+            subprocess.run(["rclone", "deletefile", remote.path], env=remote.environment, check=True)
+
+        lose_pack(SECONDARY)
+        assert site.back_up(5).point.is_complete
+        assert "No point was added to this copy." in site.copy(5).problems
+        lose_pack(MAIN)
+        assert not site.back_up(6).point.is_complete

@@ -115,7 +115,7 @@ class Site:
         catalog = Catalog(self.repository(MAIN))
         source = copying.SourcePoints(catalog, _SWARM, "", lambda: str(self._new_directory()), new_id=id_of(night))
         settings = SimpleNamespace(
-            get={"swarm_data_copies": [self.setting(SECONDARY)]}.get, is_given=lambda name: False
+            get={"swarm_data_copies": [self.setting(SECONDARY)]}.get, is_given=lambda name: False, variables={}
         )
         return copying.update_copies(source, settings, takes_all=False, check_mode=False).copies[0]
 

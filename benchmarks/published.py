@@ -128,6 +128,9 @@ CLAIMS = (
     Claim("The same, pause", "data_second_backup", "swarm_data_backup", "busy, pause"),
     Claim("The same, scratch space", "data_second_backup", "swarm_data_backup", "busy, scratch"),
     Claim("The same, bytes read", "data_second_backup", "swarm_data_backup", "busy, read"),
+    Claim("A normal night with 100 points, CPU", "data_history", "a normal night"),
+    Claim("The weekly night that walks all 100, CPU", "data_history", "a night that walks the history"),
+    Claim("Second `backup_data`, beside an earlier build", "data_repeat", THIS_BUILD),
     Claim("Next backup of 10 GB", "data_large", "the whole", "time by bytes"),
     Claim("The same, memory", "data_large", "the whole", "memory by bytes"),
     Claim(
@@ -216,6 +219,9 @@ METHODS = {
     "volume gets five files a second. Baselines: `restic backup`, the full copy, the volume's size, the damage.",
     "data_large": "The same for a busy volume, with files of 1 MB and of 200 bytes. Memory is that of the module, without restic. "
     "Baselines: a tenth of the files; the damage.",
+    "data_history": "Node and controller without Ansible, for a busy volume of 30,000 files, with retention in a directory. "
+    "The points between are synthetic, each with its own trees. Baseline: the second night.",
+    "data_repeat": "The playbook on one node with an unchanged SQLite database, without images. Baseline: the build given with `--against`.",
     "data_late": "Until a small service of a lost swarm answers, beside a download of five minutes. Baseline: without it.",
     "data_growth": "Files of 1 kB. Baseline: a tenth of them.",
     "data_memory": "Peak of the module with 100,000 files, without restic. Baseline: a tenth of them.",

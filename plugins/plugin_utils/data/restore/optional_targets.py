@@ -47,7 +47,7 @@ class OptionalTargets:
         self._succession = succession
         self._node_ids = node_ids
         self._choice = choice
-        paths = collections.defaultdict(list)
+        paths: dict[str, list[tuple[str, RestoreTarget]]] = collections.defaultdict(list)
         self._hosts_with_data: dict[str, set[str]] = collections.defaultdict(set)  #: by service
         for target in ordinary:
             for use in (use for use in target.copy.uses if use.slots):

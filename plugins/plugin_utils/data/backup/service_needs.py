@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import collections
+import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
@@ -19,10 +20,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs imp
     Needs,
     ServiceNeeds,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RECOVERY_GAP
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.read_only import belongs_to_system
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
+
+#: The system paths that every Docker host has. Others, such as /etc/timezone or a device, are dependencies.
+_ON_EVERY_HOST = re.compile(
+    r"/|/(tmp|dev|etc|var/log)|/(proc|sys)(/.*)?|(/var)?/run(/docker\.sock)?|/var/lib/docker(/containers|/volumes)?"
+    r"|/etc/(localtime|hosts|machine-id|os-release|resolv\.conf)"
+)
 
 
 def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
@@ -56,8 +64,8 @@ def _add_mount(
     is_path = mount["Type"] == "bind"
     if storage.is_anonymous(mount) or storage.driver_of(mount)[1].get("type") == "tmpfs":
         return
-    if not places and is_path and not swarm.is_system_path(mount["Source"]):
-        needs.dependencies.append(f"host path {service.source_of(mount)}")  # no task shows which host has it
+    if not places and is_path and not _ON_EVERY_HOST.fullmatch(service.source_of(mount)):
+        needs.dependencies.append(f"host path {service.source_of(mount)}")  # of the system, or of no task
     in_use = [(item, use) for item, use in places if use.slots]
     for item, use in in_use or places:
         if service.is_global and item.node.state == "down":
@@ -74,10 +82,15 @@ def _add_mount(
             must_exist = not (mount.get("BindOptions") or {}).get("CreateMountpoint") or use.read_only
         if reason and item.is_expendable and not must_exist:
             continue
-        reason, remedy = _explained(item, reason)
+        is_disposable = (
+            bool(reason) and item.is_expendable and (not use.read_only or swarm.is_declared(service, item.data.source))
+        )
+        reason, remedy = _explained(item, reason, is_disposable=is_disposable)
         data = item.data
         needs.data.append(
-            DataNeed(item.node.id, data.kind, data.source, use.template, use.slots, item.path, reason, remedy)
+            DataNeed(
+                item.node.id, data.kind, data.source, use.template, use.slots, item.path, reason, remedy, is_disposable
+            )
         )
 
 
@@ -90,15 +103,18 @@ def _is_external(selection: DataSelection, service: Service, mount: Json, item: 
     return item.is_network or not storage.local_data(spec, policy, shared=workloads.shared.get(item.node.id, ()))
 
 
-def _explained(item: DataItem, reason: str) -> tuple[str, str]:
+def _explained(item: DataItem, reason: str, *, is_disposable: bool) -> tuple[str, str]:
     """The reason for leaving an item out, and the setting that includes it."""
     if not reason:
         return "", ""
     if item.obstacle:
         return reason, "Move the data to a named local volume"
     remedy = f"Add {item.data.selector} to swarm_data_select"
-    if item.is_expendable and item.writers:
-        return "it is disposable, but the path must exist", remedy
+    if is_disposable:
+        remedy = (
+            f"Create it when you set up a host, and add {RECOVERY_GAP}:{item.data.source} to swarm_accepted_findings"
+        )
+        return "it is disposable, but Docker starts no task without the path", remedy
     if item.data.kind == "volume":
         remedy += f", or {item.data.source} to swarm_disposable_volumes"
     return reason.partition(". ")[0], remedy

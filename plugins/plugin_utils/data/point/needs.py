@@ -26,6 +26,7 @@ class DataNeed:
     path: str = ""  #: on its node, without symbolic links
     reason: str = ""  #: why the backup left it out; empty if it was selected
     remedy: str = ""
+    is_disposable: bool = False  #: whether the path must only exist
 
     @property
     def data(self) -> LocalData:

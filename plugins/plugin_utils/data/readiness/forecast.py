@@ -104,8 +104,11 @@ class _BlankRestore:
         copies = []
         for need in needs.data:
             copy = self._copy_for(name, need)
-            copies += [copy] if copy else []
-            gaps += self._gaps_of(need, copy) if copy else [self._missing(name, need)]
+            if copy is None:
+                gaps.append(self._missing(name, need))
+            elif not need.is_disposable:
+                copies.append(copy)
+                gaps += self._gaps_of(need, copy)
         gaps = list(dict.fromkeys(self._common_gaps or gaps))
         outcome = RETURNS_OLDER if any(copy.point for copy in copies) else RETURNS
         return ServiceReadiness(

@@ -193,7 +193,7 @@ def _verdict(host: str, point: Point, copy: Copy, trial: RestoreTrial, result: T
         hostname=point.hostname(copy.node_id),
         kind=copy.kind,
         source=copy.source,
-        method=copy.method,
+        method="read-only" if copy.is_optional else copy.method,
         result=result.result,
         problem=f"service {trial.service}: {result.problem}" if trial.service and result.problem else result.problem,
         limitation=result.limitation,

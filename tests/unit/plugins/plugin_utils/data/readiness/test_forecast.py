@@ -117,6 +117,26 @@ def test_a_disposable_path_must_come_back_with_a_directory_around_it(swarm, path
     assert night(swarm, swarm_disposable_volumes=[path])["db"][0] == outcome
 
 
+@pytest.mark.parametrize("path", ["/etc/timezone", "/run/agent", "/dev/ttyUSB0"])
+def test_a_system_path_that_a_new_host_may_lack_is_a_dependency(swarm, path):
+    swarm.apps["db"] = app("db", "db", mount(path, "/host", ReadOnly=True))
+    assert f"host path {path}" in swarm.back_up().readiness.services[0].dependencies
+
+
+@pytest.mark.parametrize("is_read_only", [False, True])
+def test_the_remedy_for_a_disposable_path_does_not_store_it(swarm, is_read_only):
+    swarm.apps["db"] = app("db", "db", mount("/srv/keys", "/keys", ReadOnly=is_read_only))
+    (gap,) = swarm.back_up(swarm_disposable_volumes=["/srv/keys"]).readiness.services[0].gaps
+    (entry,) = (word for word in gap.remedy.split() if word.startswith("recovery_gap:"))
+    assert not night(swarm, swarm_disposable_volumes=["/srv/keys"], swarm_accepted_findings=[entry])["db"][1]
+
+
+def test_the_last_copy_of_a_path_that_became_disposable_is_no_older_data(swarm):
+    swarm.run("db", "w1", source="/srv/logs")
+    night(swarm)
+    assert night(swarm, "service/*", swarm_disposable_volumes=["/srv/logs"])["db"] == RETURNS
+
+
 @pytest.mark.parametrize(("is_recorded", "outcome"), [(True, "returns with older data"), (False, "will not return")])
 def test_a_failed_verification_counts_as_a_restore_would_see_it(swarm, is_recorded, outcome):
     swarm.back_up()

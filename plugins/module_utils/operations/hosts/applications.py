@@ -31,7 +31,7 @@ from ...engine.running_tasks import (
 from ...errors import QuorumLost, TimedOut, Unsettled
 from ...host.listening import listening_ports
 from ...module import Host
-from ...moment import moment, seconds_of
+from ...moment import seconds_of
 from ...results.info import ApplicationsInfo, LocalNetwork, PublishedPort
 from ...wait import wait_for
 from ..recovery.read_storage import read_storage
@@ -150,7 +150,7 @@ def await_services(
 
 def _was_just_rejected(task: Task) -> bool:
     """Whether a node lacks the image or a bind source of a task. An older rejection may come from a restored archive."""
-    is_recent = task.state == "rejected" and time.time() - moment(task.since or task.created) < PROBATION
+    is_recent = task.state == "rejected" and time.time() - seconds_of(task.since or task.created) < PROBATION
     return is_recent and bool(_LACKING.search(task.error))
 
 

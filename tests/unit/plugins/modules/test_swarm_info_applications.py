@@ -42,7 +42,9 @@ class Swarm:
     def add(self, created: int, since: int, node: str = "w1", **how: Any) -> str:
         """Add a task that was created, and entered its state, so many seconds ago."""
         task = {**api_task("db", node, **how), "ID": f"task{len(self.tasks)}"}
-        task["CreatedAt"], task["Status"]["Timestamp"] = (moment_text(self.clock.now - ago) for ago in (created, since))
+        task["CreatedAt"], task["Status"]["Timestamp"] = (
+            moment_text(self.clock.now - ago).replace("Z", ".000000001Z") for ago in (created, since)
+        )
         self.tasks.append(task)
         return str(task["ID"])
 

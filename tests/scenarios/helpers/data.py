@@ -66,7 +66,8 @@ class Repository:
 
     def points(self) -> list[Point]:
         """The recovery points, oldest first."""
-        found = (Point(point_of(each), "complete" in each["tags"], each["id"]) for each in self.snapshots("points"))
+        stored = [snapshot for snapshot in self.snapshots("points") if "quorate-swarm-point" in snapshot["tags"]]
+        found = (Point(point_of(snapshot), "complete" in snapshot["tags"], snapshot["id"]) for snapshot in stored)
         return sorted(found, key=lambda point: point.id)
 
     def manifest(self, point: Point) -> dict[str, Any]:

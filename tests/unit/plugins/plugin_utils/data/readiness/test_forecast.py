@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+from pathlib import Path
 
 import pytest
 
@@ -185,3 +186,13 @@ def test_needs_of_version_1_open_and_a_point_without_needs_gives_no_answer():
     point = Point.parse(json.dumps(manifest).encode(), "")
     assert answers(forecast(ChosenPoint(point, []))) == {"db": ("will not return", ["/data/pg"])}
     assert forecast(ChosenPoint(dataclasses.replace(point, needs=None), [])).problem
+
+
+def test_a_recorded_manifest_with_needs_opens_whole():
+    """It is from the second backup of tests/scenarios/test_needed_files.py, after which both services were restored."""
+    stored = (Path(__file__).parents[4] / "fixtures/recovery-point-2-needs-1.json").read_bytes()
+    point = Point.parse(stored, "stored")
+    assert answers(forecast(ChosenPoint(point, []))) == {"db": RETURNS, "web": RETURNS}
+    assert [copy.source for copy in point.copies if not copy.is_optional] == ["db", "/opt/edge"]
+    for key in ("copies", "images", "ledger", "engines", "engine_uses", "image_origins", "standalone"):
+        assert encode(point)[key] == json.loads(stored)[key]

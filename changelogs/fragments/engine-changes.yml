@@ -6,3 +6,4 @@ minor_changes:
     and the line to add.
 bugfixes:
   - health - ``old_clients_refused`` no longer advises Engine 29.3.0, which still refuses API versions below 1.40.
+  - maintain - a reported outage no longer includes the time since the last restore.

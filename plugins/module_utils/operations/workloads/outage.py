@@ -59,7 +59,10 @@ def outages(stopped: t.Sequence[Task], tasks: t.Sequence[Task], *, began: float 
         last = max(old, key=lambda task: seconds_of(task.since))
         ended = began or seconds_of(last.since)
         if back > ended:
-            found[service_id] = back - min([ended, *(seconds_of(task.created) for task in _successors(last, own))])
+            # A restore can leave an earlier successor that was never used.
+            created = (seconds_of(task.created) for task in _successors(last, own))
+            requested = began or max((seconds for seconds in created if seconds <= ended), default=ended)
+            found[service_id] = back - requested
     return found
 
 

@@ -22,6 +22,13 @@ def test_an_outage_runs_from_the_request_to_stop_until_a_task_runs_again():
     assert outage.outages([OLD], [OLD, task("w1", "10", "41.500000000")]) == {"id-db": 31.5}
 
 
+def test_an_unused_task_that_a_restore_has_left_does_not_start_the_outage():
+    unused = task("", "02", "40", "pending")
+    assert outage.outages([OLD], [OLD, unused, task("w1", "10", "41")]) == {"id-db": 31}
+    engine_stop = 1767225630  # 2026-01-01T00:00:30Z
+    assert outage.outages([OLD], [OLD, unused, task("w1", "35", "41")], began=engine_stop) == {"id-db": 11}
+
+
 def test_there_is_none_while_another_task_runs():
     assert outage.outages([OLD], [OLD, task("w1", "10", "41"), task("w2", "00", "01", slot=2)]) == {}
     assert outage.outages([OLD], [OLD, task("w2", "08", "09")]) == {}

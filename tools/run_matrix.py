@@ -72,8 +72,21 @@ INTRODUCTION = """\
 release of the collection was tested.
 """
 NOT_COVERED = """\
-Engine 20.10 runs on Debian 12, and the others on Debian 13. Not covered: [other distributions](requirements.md#distributions), Engine 29,
+Engine 20.10 runs on Debian 12, and the others on Debian 13. Not covered: [other distributions](requirements.md#distributions),
 and combinations of versions. The other scenarios run on Engine 26.1 by default.
+
+## Engine 29
+
+Debian has no package of Engine 29, so the tests imitate its image store and minimum API version on 28.5. The runs below passed once, during the
+development of release 1.3.0, with the lab's `--dockerd`: Engine 29.7.2 built from source, CLI 29.5.2, containerd 2.1.9 and the containerd image store.
+
+| swarm | runs |
+| --- | --- |
+| An autolocked manager and a worker | `prepare`, `rotate_unlock_key`, hot `backup`, `backup_data`, `verify_backup`, `health`, `restore_data`, `bring_back` |
+| The same, on blank hosts at other addresses | `restore`, `maintain` with reboots, `move_data`, `unlock`, `recover_quorum` with one of two managers lost |
+| One node, backed up on 26.1 | `restore` on 29.7.2 with [the printed settings](engine_changes.md), then `backup_data`; also a restore with Traefik 3.0 |
+
+Not run on Engine 29: later releases, Docker's own packages, an upgrade by `maintain`, mixed engines, the routing mesh, and the other playbooks.
 """
 
 

@@ -60,8 +60,11 @@ def outages(stopped: t.Sequence[Task], tasks: t.Sequence[Task], *, began: float 
         ended = began or seconds_of(last.since)
         if back > ended:
             # A restore can leave an earlier successor that was never used.
-            created = (seconds_of(task.created) for task in _successors(last, own))
-            requested = began or max((seconds for seconds in created if seconds <= ended), default=ended)
+            created = [seconds_of(task.created) for task in _successors(last, own)]
+            if began:  # a hold may have replaced the task before the engine stopped
+                requested = min(began, max(created, default=began))
+            else:
+                requested = max((seconds for seconds in created if seconds <= ended), default=ended)
             found[service_id] = back - requested
     return found
 

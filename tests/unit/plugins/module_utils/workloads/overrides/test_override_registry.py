@@ -192,6 +192,7 @@ OTHER_NAMES = {
     "internal.preflight": "playbook",
     "summary": "callback",
     "data.": "node label",
+    "first-run.1.": "node label",
     "home.": "node label",
     "move": "swarm label",
     "maintained": "node label",

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
 from ansible_collections.quorate.swarm.tests.unit.data_history import History
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import app
 
 LAST_2, LONG = {"keep_last": 2}, {"keep_daily": 3, "keep_monthly": 12}
 RULES = ("keep_last", "keep_hourly", "keep_daily", "keep_weekly", "keep_monthly")
@@ -69,6 +70,8 @@ def test_latest_has_the_newest_copy_of_each_volume(swarm, is_old):
 
 
 def test_latest_reads_one_manifest_if_that_has_everything(swarm):
+    for name, (source, nodes) in swarm.services.items():  # an image of unknown origin is looked for in older points
+        swarm.apps[name] = app(name, source, on=nodes, image=f"{name}@sha256:{'0' * 64}")
     back_up(swarm, 3, "service/wiki")
     back_up(swarm, 3)
     swarm.points.reads = 0

@@ -47,9 +47,11 @@ def run_relay(repository: Repository, password: str, listings: rest_relay.Listin
             rclone = _start_rclone(stack, repository, own_password)
             address, environment = address_of(rclone.port, own_password), {}
         relay = stack.enter_context(rest_relay.serve_relay(address, password, environment, listings))
-        yield relay
-        if rclone and rclone.last_error:
-            relay.last_error = rclone.last_error
+        try:
+            yield relay
+        finally:
+            if rclone and rclone.last_error:
+                relay.last_error = rclone.last_error
 
 
 def require_readable(repository: Repository) -> None:

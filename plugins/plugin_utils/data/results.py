@@ -152,7 +152,7 @@ class RecordedResults:
 class SwarmBackups:
     """What the repository has of one swarm."""
 
-    points: list[Point]  #: what `latest` restores, and then the newest complete one if that is another
+    points: list[Point]  #: what `latest` can restore by name, and then the newest complete one if that is another
     verified: list[Verified]
     problem: str = ""  #: why the points could not be read
     record_problem: str = ""  #: why the verifications could not be read

@@ -72,7 +72,9 @@ def _last_backup(selection: DataSelection, item: DataItem, backups: SwarmBackups
         LastBackup(copy.created, copy.method, copy.size, copy.point or point.id, _is_complete(point, copy, backups))
         for point in backups.points
         for copy in point.copies
-        if _is_origin(selection, item, copy.node_id, point.hostname(copy.node_id), copy.source)
+        if (
+            not copy.is_retired and _is_origin(selection, item, copy.node_id, point.hostname(copy.node_id), copy.source)
+        )
         or _continues(item, copy)
     )
     return next(found, None)

@@ -32,6 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
     create_temporary_directory,
@@ -173,12 +174,14 @@ def _backups(catalog: Catalog, listed: t.Sequence[ListedPoint], verified: Verifi
         return SwarmBackups([], verified.volumes)
     try:
         newest = catalog.read(listed[0])
-        history = PointHistory(catalog, listed[0], listed, Wanted())
+        judgement = read_judgement(catalog, listed)
+        history = PointHistory(catalog, listed[0], listed, Wanted(), judgement)
+        by_name = PointHistory(catalog, listed[0], listed, Wanted(with_retired=True), judgement).best()
         complete = [each for each in listed if each.is_complete and not newest.is_complete]
         unfailed = (each for each in listed if each.id not in verified.failed_archives)
         return SwarmBackups(
             readiness=forecast(history.best_for_swarm()).with_tests(verified.volumes),
-            points=[history.best().point, *map(catalog.read, complete[:1])],
+            points=[by_name.point, *map(catalog.read, complete[:1])],
             verified=verified.volumes,
             incomplete=[each.id for each in listed if not each.is_complete],
             newest=newest,

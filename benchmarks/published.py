@@ -155,6 +155,7 @@ CLAIMS = (
     Claim("`restore_data`, 100,000 files", "data_growth", "the whole", "^restore_data, .* files"),
     Claim("`backup_data`, memory", "data_memory", "the whole", "^backup_data, .* files"),
     Claim("Data restore plan, 300 services", "data_planning", "300 services", "restore"),
+    Claim("Readiness, 300 services", "data_planning", "300 services", "readiness"),
     Claim("Planning of `backup_data`, 300 mixed services", "stack_planning", "300 services", "backup_data"),
     Claim("Planning of `health`, 300 mixed services", "stack_planning", "300 services", "health"),
     Claim("Planning of `restore_data`, 300 mixed services", "stack_planning", "300 services", "restore_data"),
@@ -221,7 +222,7 @@ METHODS = {
     "Baselines: a tenth of the files; the damage.",
     "data_history": "Node and controller without Ansible, for a busy volume of 30,000 files, with retention in a directory. "
     "The points between are synthetic, each with its own trees. Baseline: the second night.",
-    "data_repeat": "The playbook on one node with an unchanged SQLite database, without images. Baseline: the build given with `--against`.",
+    "data_repeat": "The playbook on one node with an unchanged SQLite database, without images. Baseline: release 1.2.0, given with `--against`.",
     "data_late": "Until a small service of a lost swarm answers, beside a download of five minutes. Baseline: without it.",
     "data_growth": "Files of 1 kB. Baseline: a tenth of them.",
     "data_memory": "Peak of the module with 100,000 files, without restic. Baseline: a tenth of them.",

@@ -190,9 +190,8 @@ def records(play: Play) -> RecordsPlan:
     """Collect the results for the repository. They decide what a restore would take, and so the readiness."""
     chosen = play.required("points", ChosenPoints)
     points = PointVerification(play, chosen)
-    archives = _archive_entries(play, points, play.options_for(VerifyBackupOptions).level)
     return RecordsPlan(
-        records=verifying.records_of(points.verdicts(), play.now, archives),
+        records=_records_of(play, points, points.verdicts()),
         cluster_ids=[swarm.point.cluster_id for swarm in chosen.chosen],
     )
 
@@ -251,6 +250,11 @@ def _add_readiness(play: Play, summary: VerifyReport) -> list[Readiness]:
     return swarms
 
 
+def _records_of(play: Play, points: PointVerification, verdicts: t.Sequence[CopyVerdict]) -> list[VerificationRecord]:
+    archives = _archive_entries(play, points, play.options_for(VerifyBackupOptions).level)
+    return verifying.records_of(verdicts, play.now, archives)
+
+
 def _archive_entries(play: Play, points: PointVerification, level: str) -> t.Iterator[tuple[str, Verified]]:
     """The archive results for the verification record.
 
@@ -299,7 +303,7 @@ def _with_data(play: Play, summary: VerifyReport, points: PointVerification) -> 
         verdict=[*summary.verdict, verifying.headline(verdicts)],
         failures=failures,
         data=verdicts,
-        records=records(play).records,
+        records=_records_of(play, points, verdicts),
     )
 
 

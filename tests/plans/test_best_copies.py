@@ -132,3 +132,25 @@ def test_the_verdict_of_a_restore_names_the_service_with_older_data(site, option
     run = Run(site.world, "restore", {**options, "swarm_recovery_point": "latest", "restore_confirmed": True})
     assert not run.failures and data_of(site)["m1"]["queue-1"] == "monday"
     assert verdicts[-1].startswith("  service queue gets older data")
+
+
+def test_restoring_older_files_names_no_service(site, options):
+    back_up(site, options, "monday", days_ago=3)
+    del site.world.hosts["m1"]["data"]["queue-1"]
+    assert Run(site.world, "backup_data", options).failures
+    said = " ".join(Run(site.world, "restore_files", {**options, "restore_files_source": "volume/queue-1"}).lines)
+    assert "From the older recovery point" in said
+    assert "gets older data" not in said
+
+
+@pytest.mark.parametrize(
+    ("name", "is_known"),
+    [("volume/queue-1", True), ("volume/db", True), ("service/queue", True), ("all", True), ("volume/quue-1", False)],
+)
+def test_giving_up_warns_of_a_name_that_matches_nothing(site, options, name, is_known):
+    back_up(site, options, "monday", days_ago=3)
+    del site.world.hosts["m1"]["data"]["queue-1"]
+    run = Run(site.world, "backup_data", {**options, "backup_data_give_up": ["service/queue", name]})
+    warnings = [line.strip() for line in run.lines if "matches nothing" in line]
+    assert not run.failures
+    assert warnings == ([] if is_known else [f"WARNING: {name} in backup_data_give_up matches nothing"])

@@ -87,6 +87,24 @@ def test_a_full_disk_is_named_keeps_the_old_point_readable_and_has_a_way_out(sit
     site.back_up()
 
 
+def test_a_default_image_that_does_not_fit_is_left_out_as_check_mode_says(site):
+    host = site.lab.host("m1")
+    host.run("docker run --name build busybox sh -c 'head -c 30000000 /dev/urandom >/program'")
+    host.run("docker commit build large:1 && docker rm build")
+    host.run("docker service create --name large --no-resolve-image --stop-signal KILL large:1 sleep 1000")
+    try:
+        planned = site.run("backup_data", "--check").readable()
+        done = site.run("backup_data").readable()
+    finally:
+        host.run("docker service rm large")
+    assert "will save the image of large" not in planned
+    assert "add service/large to swarm_data_images" in planned
+    assert "add service/large to swarm_data_images" in done
+    original = spoil(site.lab)
+    site.run("restore_data", *RESTORE)
+    assert markers.tasks(site.lab, 1)["app.1"].identity == original
+
+
 def test_the_forwards_of_the_ssh_configuration_do_not_matter(site, tmp_path):
     """Their ports are taken, as they are by the shared connection of Ansible, or by a session of the user."""
     with socket.create_server(("127.0.0.1", 0)) as local, socket.create_server(("127.0.0.1", 0)) as dynamic:

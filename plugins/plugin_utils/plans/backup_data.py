@@ -37,6 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_poin
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.node_steps import (
     NodeBackupStep,
     copy_lines,
+    image_plan_lines,
     node_steps,
     plan_lines,
 )
@@ -328,12 +329,19 @@ def report(play: Play) -> BackupDataReport:
         if problem:  # a manager may stand for a whole swarm that nobody else knows
             (summary.failures if host in managers else summary.lines).append(f"host {host}: {problem}")
     summary.failures += [f"{problem}. Correct or remove it." for problem in _unmatched(points)]
+    summary.lines += _unmatched_give_up(points)
     checked = play.outcome("applications", ApplicationsPlan).value
     summary.failures += checked.failures if checked else []
     summary.stats = BackupDataStats(not summary.failures, stats, copies)
     if play.shared.swarm_metrics_directory and not play.check:
         summary.metrics = list(_metrics(play.outcomes("stored", StoredPoint), play.now, stats, copies))
     return summary
+
+
+def _unmatched_give_up(points: t.Sequence[NewPoint]) -> t.Iterator[str]:
+    for selector in points[0].give_up:
+        if not any(point.comparison.matches(selector) for point in points):
+            yield warning(f"{selector.text} in backup_data_give_up matches nothing")
 
 
 def _metrics(
@@ -372,6 +380,7 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         summary.lines += _image_lines(point)
     opened = _opened_repository(play, new)
     if play.check:
+        summary.lines += image_plan_lines(new)
         summary.lines.append(f"Will {'create' if opened.changed else 'use'} the repository {opened.place.label}")
     elif opened.changed:
         summary.lines.append("Created a new repository. If you expected earlier points, check swarm_data_repository")

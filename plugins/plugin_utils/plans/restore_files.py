@@ -76,12 +76,13 @@ def plan(play: Play) -> FilesPlan:
     if selector is None:
         copies = [f"  {_describe_copy(point, copy)}" for copy in point.copies]
         hint = "To list the files of one, add -e restore_files_source=NAME"
-        return FilesPlan(lines=[*point_lines(play, chosen, point.copies), "It has:", *(copies or ["  no data"]), hint])
+        heading = point_lines(play, chosen, point.copies, changes_services=False)
+        return FilesPlan(lines=[*heading, "It has:", *(copies or ["  no data"]), hint])
     choice = CopyChoice(point, play.shared.swarm_data_from)
     copy = choice.single(selector, _ATTEMPTED)
     paths = relative_paths(options.paths)
     lines = [
-        *point_lines(play, chosen, [copy]),
+        *point_lines(play, chosen, [copy], changes_services=False),
         *choice.lines,
         f"Source: {_describe_copy(point, copy)}",
         *_caveats(point, copy),

@@ -20,6 +20,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import parse_copy_entry
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.directory import nearest_existing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     COPIES,
     copies_of,
@@ -172,7 +173,7 @@ def _require_usable(repository: Repository) -> None:
     if not repository.local_path:
         return
     points = Path(repository.local_path, POINTS).absolute()
-    nearest = next(path for path in (points, *points.parents) if os.path.exists(path))
+    nearest = nearest_existing(points)
     if not os.path.isdir(nearest) or not os.access(nearest, os.W_OK | os.X_OK):
         remedy = f"Make schedule_user the owner of the directory {repository.local_path}"
         raise Refused(attempted, f"this user cannot write in {nearest}", remedy)

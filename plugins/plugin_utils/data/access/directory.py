@@ -75,6 +75,11 @@ def full_disk(path: Path, detail: str) -> RepositoryFull:
     return RepositoryFull(f"write to {path} on the controller", cause, free=free)
 
 
+def nearest_existing(path: Path) -> Path:
+    """The directory itself, or the ancestor in which it would be created."""
+    return next(ancestor for ancestor in (path, *path.parents) if os.path.exists(ancestor))
+
+
 def require_room(path: Path, *, check_mode: bool = False) -> None:
     """Before a backup: create the reserve, and raise RepositoryFull if next to nothing is free besides it."""
     if not path.is_dir():

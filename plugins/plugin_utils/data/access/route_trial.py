@@ -12,6 +12,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.directory import nearest_existing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
     create_temporary_directory,
@@ -27,7 +28,7 @@ def repository_to_try(repository: Repository) -> Repository:
     if not repository.is_directory or os.path.exists(repository.address(VOLUMES)):
         return repository
     path = Path(repository.location)
-    nearest = next(ancestor for ancestor in (path, *path.parents) if os.path.exists(ancestor))
+    nearest = nearest_existing(path)
     if not nearest.is_dir() or not os.access(nearest, os.W_OK):
         remedy = "Choose a directory that the user who runs Ansible can write"
         raise Refused(f"create {path} on the controller", f"{nearest} is not a writable directory", remedy)

@@ -149,6 +149,11 @@ class LedgerComparison:
         self._given_up += [gap for gap in self._suspected if _is_named(gap, give_up)]
         self._suspected = [gap for gap in self._suspected if not _is_named(gap, give_up)]
 
+    def matches(self, selector: Selector) -> bool:
+        """Whether an entry of backup_data_give_up names anything that the swarm has or misses."""
+        is_missing = any(_is_named(gap, [selector]) for gap in (*self._given_up, *self._absent))
+        return is_missing or self._selection.matches(selector)
+
     # -- which item is which data -----------------------------------------------------------------------------
 
     def _find_holders(self) -> dict[str, DataItem]:

@@ -75,7 +75,7 @@ class NewPoint:
     @functools.cached_property
     def comparison(self) -> LedgerComparison:
         """The comparison with the swarm's ledger. The repository must have been opened."""
-        return LedgerComparison(self.selection, self.ledger, self._give_up, self.id)
+        return LedgerComparison(self.selection, self.ledger, self.give_up, self.id)
 
     @property
     def ledger(self) -> Ledger:
@@ -87,7 +87,7 @@ class NewPoint:
         return self._play.outcome("opened", OpenedRepository, self.manager).value
 
     @property
-    def _give_up(self) -> list[Selector]:
+    def give_up(self) -> list[Selector]:
         return Selector.parse(self._play.options_for(BackupDataOptions).give_up, "backup_data_give_up")
 
     @property
@@ -113,10 +113,10 @@ class NewPoint:
 
     def extra_images_from(self, node_id: str) -> list[SavedImage]:
         optional = (image for image in self.images.read_from(node_id) if image.is_optional)
-        return [image for image in optional if image.id not in self._images_without_room]
+        return [image for image in optional if image.id not in self.images_without_room]
 
     @functools.cached_property
-    def _images_without_room(self) -> dict[str, str]:
+    def images_without_room(self) -> dict[str, str]:
         if self._opened is None or self._opened.free is None:
             return {}
         return self.images.without_room(self._opened.free, self._opened.images.get(self.cluster_id, []))
@@ -130,7 +130,7 @@ class NewPoint:
 
     def image_notes(self) -> list[str]:
         """The warnings about images that are not saved."""
-        notes = [*self.images.notes, *self._images_without_room.values()]
+        notes = [*self.images.notes, *self.images_without_room.values()]
         for node_id, result in self.results.items():
             host = self._swarm.hosts[node_id]
             stored = {image.id for image in result.images}
@@ -198,7 +198,7 @@ class NewPoint:
             ),
         )
         review = self._opened.reviews.get(self.cluster_id, Review()) if self._opened else Review()
-        point = Suspects(self.selection, self.comparison, review).marked(point, self._give_up, self._days)
+        point = Suspects(self.selection, self.comparison, review).marked(point, self.give_up, self._days)
         return with_optional(point, optional, self.ledger, self.selection, self._days)
 
     def _engines(self) -> t.Iterator[tuple[str, EngineSetup]]:

@@ -141,8 +141,14 @@ def plan_lines(point: NewPoint) -> t.Iterator[str]:
         yield with_brief(f"{hosts[item.node.id]}: will back up {item.data} ({_READ_ONLY})", row)
     for host, paths in point.selection.searches.items():
         yield f"{host}: will look for {', '.join(paths)}, and back up what it finds"
+
+
+def image_plan_lines(point: NewPoint) -> t.Iterator[str]:
+    """Name the images to save in check mode. They depend on the free space, so the repository must have been opened."""
+    hosts = point.selection.swarm.hosts
     for image in point.images.images.values():
-        yield f"{hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
+        if image.id not in point.images_without_room:
+            yield f"{hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
 
 
 def copy_lines(point: Point, is_unpaused: t.Callable[[Copy], bool]) -> list[str]:

@@ -50,7 +50,7 @@ def open_repository(
     is_created = catalog.prepare(check_mode=check_mode, known=known)
     listed = catalog.listed() if not is_created or (cluster_ids and not check_mode) else []
     opened = OpenedRepository(is_created, place=RepositorySummary.of(catalog.repository))
-    if not check_mode and math.isfinite(free := catalog.free_bytes()):
+    if math.isfinite(free := catalog.free_bytes()):
         opened = dataclasses.replace(opened, free=int(free))
     for cluster_id in cluster_ids:
         own = [point for point in listed if point.cluster_id == cluster_id]

@@ -21,7 +21,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
-def point_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> list[str]:
+def point_lines(
+    play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy], *, changes_services: bool = True
+) -> list[str]:
     """Name the point, what it lacks, those of these copies that are older or suspect, and the other points."""
     point = chosen.point
     others = [listed for listed in chosen.points if listed.id != chosen.point.id]
@@ -30,7 +32,8 @@ def point_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> li
     lines += [warning(f"it is INCOMPLETE. {failure}") for failure in point.failures]
     lines += [warning(text) for text in chosen.problems]
     lines += choice_lines(play, chosen, copies)
-    lines += dict.fromkeys(warning(text) for copy in copies for text in older_data(point, copy).values())
+    if changes_services:
+        lines += dict.fromkeys(warning(text) for copy in copies for text in older_data(point, copy).values())
     lines += [] if chosen.is_exact or play.shared.swarm_data_points else _kept_lines(play, chosen, copies)
     lines += [warning(text) for text in dataclasses.replace(point, copies=list(copies)).caveats]
     return lines + ([f"Other recovery points: {format_points(others)}"] if others else [])

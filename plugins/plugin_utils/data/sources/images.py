@@ -45,7 +45,7 @@ class WantedImages:
             room -= image.allocated
             if room < 0:
                 warnings[image.id] = (
-                    f"The image of {', '.join(image.services)} ({size_text(image.allocated)}) was not saved: new images "
+                    f"The image of {', '.join(image.services)} ({size_text(image.allocated)}) is left out: new images "
                     f"may take only half of the repository's free {size_text(free)}. "
                     f"Free space, or add service/{image.services[0]} to swarm_data_images."
                 )

@@ -287,7 +287,7 @@ class Catalog:
 
     def free_bytes(self) -> float:
         """The free space of the repository. A remote backend counts as unlimited."""
-        return shutil.disk_usage(self._directory).free if self._directory else math.inf
+        return shutil.disk_usage(directory.nearest_existing(self._directory)).free if self._directory else math.inf
 
     def _prune(self, restic: ResticProgram, *, wait: bool) -> None:
         if self._directory:

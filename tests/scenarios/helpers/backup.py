@@ -35,7 +35,7 @@ SWITCH = "quorate-swarm-dead-man"
 #: Where a copy of the state directory is made.
 WORK_FOLDERS = "/var/lib/docker/.quorate-swarm-*"
 #: How a module runs on a host: its program comes through standard input, or without pipelining from a file.
-MODULE = re.compile(rb"/usr/bin/python3\0(.*/AnsiballZ_\w+\.py\0)?")
+MODULE = re.compile(rb"[^\0]*/bin/python3[.\d]*\0(.*/AnsiballZ_\w+\.py\0)?")
 #: Bytes of a large config; the engine accepts up to 1000 KiB (moby/swarmkit manager/controlapi/config.go).
 LARGE_CONFIG = 990 * 1024
 KINDS = ("services", "networks", "secrets", "configs")

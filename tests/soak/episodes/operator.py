@@ -209,10 +209,14 @@ def redeploy(world: World, names: Collection[str], meanwhile: Callable[[], None]
 
 
 def run_in(session: Session, service: Service, script: str) -> str:
-    """Run a script among the mounts of a service that has one task. Returns its output."""
-    (task,) = [task for task in session.world.observe().tasks if task.service == service.name]
-    enter = ["nsenter", f"--target={task.pid}", "--mount", "/bin/sh", "-ec", script]
-    return session.world.lab.hosts[task.host].run(enter).stdout
+    """Run a script among the mounts of each task of a service. Returns its output."""
+    tasks = [task for task in session.world.observe().tasks if task.service == service.name]
+    assert len(tasks) == service.replicas, tasks
+    outputs = []
+    for task in tasks:
+        enter = ["nsenter", f"--target={task.pid}", "--mount", "/bin/sh", "-ec", script]
+        outputs.append(session.world.lab.hosts[task.host].run(enter).stdout)
+    return "".join(outputs)
 
 
 def break_dump(session: Session, service: Service) -> None:

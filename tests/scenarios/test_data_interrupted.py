@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 import yaml
 from conftest import LabFactory
-from helpers import databases
+from helpers import databases, markers
 from helpers.backup import meanwhile, modules, nodes, traces
 from helpers.data import Point, Repository, failure_of, paused, programs_of, replace_all_hosts, typed, volumes, wrapped
 from helpers.databases import LABEL, Writer, assert_sound_copy, recipe_labels
@@ -246,3 +246,28 @@ def test_a_killed_restore_continues(lab_factory: LabFactory, playbook: RunPlaybo
         assert (volumes(m1), volumes(w1)) == ([], ["db-data"])
         assert nodes(m1) == {"m1": "leader", "w1": "ready"}
         assert identity(m1) == before
+
+
+def test_a_transfer_over_a_password_login_ends_with_its_controller(lab_factory, engine, playbook, tmp_path):
+    """sshpass starts ssh in a session of its own, which outlives Ansible's process group."""
+    with lab_factory(managers=1, workers=0, engine=f"{engine.partition('+')[0]}+hardened") as lab:
+        host = lab.host("m1")
+        markers.create(host, "app", "app")
+        markers.tasks(lab, 1)
+        host.run("docker exec $(docker ps --quiet) sh -c 'head -c 8000000 /dev/urandom >/data/large'")
+        repository = Repository(str(tmp_path / "data"))
+        inventory = lab.write_inventory(tmp_path / "inventory")
+
+        playbook(lab, "backup_data", repository.variables(), inventory=inventory)
+
+        def restore():
+            variables = {**repository.variables(), "restore_data": "volume/app", "restore_data_confirmed": True}
+            return playbook(lab, "restore_data", variables, check_rc=False, inventory=inventory)
+
+        with held(host, "download"), meanwhile(restore) as result:
+            wait_until(lambda: not host.run("test -e /run/reached", check=False).returncode, timeout=180, what="restic")
+            assert modules(host)
+            kill_ansible(inventory)
+            assert result().rc == -signal.SIGKILL
+            wait_until(lambda: not modules(host), timeout=45, what="the end of the module")
+        assert restore().rc == 0

@@ -36,6 +36,7 @@ _TIMEOUT = 60
 _ARGUMENTS = ("ssh_args", "ssh_common_args", "ssh_extra_args")
 #: A directory in which the path of a socket is short enough, and needs no quoting.
 _SUITS_A_SOCKET = re.compile(r"[\w/.-]{1,50}", re.ASCII)
+_WHEN_INPUT_ENDS = 'read -r line; exec "$@"'
 _ADD_EXCEPTION = (
     'printf "%s\\n" "" "Match User $(id -un)" "DisableForwarding no" "AllowTcpForwarding remote" '
     f'"PermitListen {LOOPBACK}:*" "AllowAgentForwarding no" "AllowStreamLocalForwarding no" "X11Forwarding no" '
@@ -66,15 +67,35 @@ def forward_port(connection: t.Any, port: int, address: str = LOOPBACK) -> t.Ite
     """
     with tempfile.TemporaryDirectory(prefix=_PREFIX, dir=_socket_parent()) as directory:
         socket = os.path.join(directory, "socket")
-        try:
+        with _ended_afterwards(connection, socket):
             own = _connect(connection, socket, _TIMEOUT)
             node_port = _forward(connection, socket, "-R", address, port)
             # If the connection is lost, ssh must not open another one: the port might then be somebody else's.
             with _prepend_ssh_options(connection, [*own, "ControlMaster=no", "ProxyCommand=false"], keep_jump=False):
                 yield node_port
+
+
+@contextlib.contextmanager
+def _ended_afterwards(connection: t.Any, socket: str) -> t.Iterator[None]:
+    """End the connection after the block, even if this process is killed with its group.
+
+    The ssh that runs a module can outlive Ansible, as it does under sshpass. The module would then keep the data lock,
+    and wait for a repository that is no longer served.
+    """
+    with subprocess.Popen(
+        ["sh", "-c", _WHEN_INPUT_ENDS, "sh", *_control_command(connection, socket, "exit")],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL,
+        start_new_session=True,
+    ) as guard:
+        try:
+            yield
         finally:
-            if os.path.exists(socket):
-                _request(connection, socket, "exit")
+            try:
+                guard.communicate(timeout=_TIMEOUT)
+            except subprocess.TimeoutExpired:
+                guard.kill()
 
 
 @contextlib.contextmanager
@@ -147,9 +168,13 @@ def _forward(connection: t.Any, socket: str, direction: str, address: str, port:
     )
 
 
+def _control_command(connection: t.Any, socket: str, *command: str) -> list[str]:
+    return [connection.get_option("ssh_executable"), "-F", os.devnull, "-S", socket, "-O", *command, "node"]
+
+
 def _request(connection: t.Any, socket: str, *command: str) -> str:
     """Send a control command to the connection. Returns why it has failed, or an empty string."""
-    argv = [connection.get_option("ssh_executable"), "-F", os.devnull, "-S", socket, "-O", *command, "node"]
+    argv = _control_command(connection, socket, *command)
     try:
         done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, timeout=_TIMEOUT, check=False)
     except subprocess.TimeoutExpired:

@@ -227,9 +227,12 @@ def break_dump(session: Session, service: Service) -> None:
 
 
 def papers_of(session: Session, service: Service) -> dict[str, str]:
-    """The checksum of each paper that the task of a service sees."""
-    lines = run_in(session, service, papers.listing(service)).splitlines()
-    return {path: checksum for checksum, path in map(str.split, lines)}
+    """The checksums of each paper, one for each task of a service that sees it."""
+    checksums: dict[str, str] = {}
+    for line in sorted(run_in(session, service, papers.listing(service)).splitlines()):
+        checksum, path = line.split()
+        checksums[path] = checksums.get(path, "") + checksum
+    return checksums
 
 
 def outlast_retention(session: Session, *, must_succeed: bool = True) -> list[Run]:

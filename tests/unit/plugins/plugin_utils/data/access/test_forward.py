@@ -5,8 +5,12 @@
 
 from __future__ import annotations
 
+import multiprocessing
+import os
 import shlex
+import signal
 import subprocess
+import time
 from pathlib import Path
 
 import pytest
@@ -66,11 +70,36 @@ def test_the_task_uses_the_connection_with_the_forward_or_none(configuration, mo
 
 
 def test_a_port_that_is_taken_is_not_used(configuration, monkeypatch):
-    asked, answers = [], iter([REFUSED, "", ""])
+    asked, answers = [], iter([REFUSED, ""])
     monkeypatch.setattr(forward, "_request", lambda *args: asked.append(args[2:]) or next(answers))
     with forward.forward_port(Connection(ssh_extra_args=configuration), 8000) as port:
         assert asked[1] == ("forward", "-R", f"127.0.0.1:{port}:127.0.0.1:8000")
-    assert asked[2:] == [("exit",)]
+    assert asked[2:] == []
+
+
+@pytest.mark.parametrize("is_killed", [False, True])
+def test_the_connection_ends_with_the_task(configuration, monkeypatch, tmp_path, is_killed):
+    requests = tmp_path / "ssh.requests"
+    ssh = tmp_path / "ssh"
+    ssh.write_text('#!/bin/sh\necho "$6" >>"$0.requests"\n')
+    ssh.chmod(0o755)
+    monkeypatch.setattr(forward, "_socket_parent", lambda: str(tmp_path))
+
+    def task():
+        os.setsid()
+        with forward.forward_port(Connection(ssh_executable=str(ssh), ssh_extra_args=configuration), 8000):
+            assert requests.read_text().split() == ["forward"]
+            if is_killed:
+                os.killpg(os.getpid(), signal.SIGKILL)
+
+    worker = multiprocessing.get_context("fork").Process(target=task)
+    worker.start()
+    worker.join()
+    deadline = time.monotonic() + 20
+    while is_killed and "exit" not in requests.read_text() and time.monotonic() < deadline:
+        time.sleep(0.05)
+    assert worker.exitcode == (-signal.SIGKILL if is_killed else 0)
+    assert requests.read_text().split() == ["forward", "exit"]
 
 
 def test_nothing_runs_if_sshd_refuses_every_port(configuration, monkeypatch):

@@ -784,6 +784,9 @@ releases:
           space falls to 256 MiB while its files are staged or uploaded.
         - backup_data - the image of a database with a dump is saved and kept while
           that database is stopped.
+        - backup_data and restore_data roles - with a password login, a transfer to
+          or from the controller's directory outlived a killed run, and its data lock
+          refused the next run. The transfer now ends with the run.
         - backup_data, health - check the data of a service whose last two tasks exited
           with status 0. Such a server counted as a job, and could start on an empty
           volume without an alarm. An undeclared one-shot job that changes volumes
@@ -967,6 +970,8 @@ releases:
         - backup_data - with ``swarm_data_bind_mounts``, also store read-only bind
           mounts of up to 10 MB. They never make a point incomplete, and are restored
           only where they are missing, unless ``restore_data`` names the exact path.
+        - backup_data role - warn about an entry of ``backup_data_give_up`` that matches
+          nothing.
         - backup_data, verify_backup, health, report - say which services would return
           after the loss of all hosts, and with data of what age. The statistics,
           the metrics, an alerting rule and the recovery sheet have the same answer.
@@ -996,9 +1001,11 @@ releases:
       - engine-changes.yml
       - engine-service.yml
       - exact-quorum.yml
+      - give-up.yml
       - global-jobs.yml
       - images.yml
       - jobs.yml
+      - killed.yml
       - line-severities.yml
       - manual.yml
       - needed-files.yml
@@ -1025,4 +1032,4 @@ releases:
           down'
         name: swarm_restart_tasks
         namespace: ''
-    release_date: '2026-12-31'
+    release_date: '2027-01-01'

@@ -26,9 +26,11 @@ FILL_EXCLUDED = f"mkdir -p /data/cache /data/a/b; echo {EXCLUDED} | tee /data/ca
 RESTORE = """tr -d '\\000' | awk -F: '{print substr($0, length($1) + 2) > ("/data/" $1)}'"""
 
 # Each write first reads what is new in the file: during a start-first update, two tasks take turns.
+# If the new task has replaced a deleted file, the old one stops, because its numbers would leave a gap.
 # The host name of a container is the beginning of its ID.
 _APPEND = """
     [ -n "$number" ] || { number=0; : >> $file; exec 4< $file; }
+    [ $file -ef /proc/self/fd/4 ] || return
     while read -r _ _ last _ <&4; do number=$last; done
     number=$((number + 1))
     echo "record $stream $number $HOSTNAME" >> $file"""

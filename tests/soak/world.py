@@ -23,6 +23,7 @@ from soak.services import BUSYBOX, CONFIG, NETWORK, SECRET, Intent, Json, Servic
 from soak.state import State, Swarm, broken_links, get, observe
 
 from quorate_lab import Host, Lab, LabError
+from quorate_lab.network import mac_address
 from quorate_lab.process import in_parallel, wait_until
 
 
@@ -346,9 +347,11 @@ class World:
             self.provision(name, with_directories=False)
 
     def renumber(self, name: str) -> None:
+        """The MAC address changes too, so that ARP caches stay valid if a fresh host takes over the new address."""
         host, old = self.lab.hosts[name], self.addresses[name]
         self.addresses[name] = next(self._unused_addresses)
         host.forget_connections()
+        host.run(f"ip link set eth0 address {mac_address(self.addresses[name])}")
         host.run(f"ip address del {old}/24 dev eth0 && ip address add {self.addresses[name]}/24 dev eth0")
 
     def stop_engine(self, name: str) -> None:

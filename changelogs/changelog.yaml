@@ -839,6 +839,9 @@ releases:
           on a bind mount, the restore or its rerun keeps the download and what the
           task wrote, and starts the service on its data. ``health`` reports volumes
           that await their data.
+        - restore - a task that had left its data when the recovery point was made
+          returns to that data. It used to start on the volume that Swarm had created
+          for it on another node.
         - restore - load every saved digest of a tag, and count the unpacked size
           of a compressed image in the space check.
         - restore - pull an image before loading its copy from the classic store into
@@ -1018,6 +1021,7 @@ releases:
       - restore-in-place.yml
       - staging.yml
       - storage-failures.yml
+      - strayed.yml
       - summary.yml
       - unlock-keys.yml
       - unofficial-images.yml

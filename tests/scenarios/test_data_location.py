@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backups and bring_back tell the data of a task from the volume that Swarm has created for it on another node."""
+"""Backups and recoveries tell the data of a task from the volume that Swarm has created for it on another node."""
 
 from __future__ import annotations
 
 from helpers import markers
-from helpers.data import failure_of
+from helpers.data import failure_of, replace_all_hosts
 from helpers.markers import Site
 
 from quorate_lab.process import wait_until
@@ -34,4 +34,33 @@ def test_the_data_that_a_task_has_left_stays_the_current_one(lab_factory, playbo
         site.run("bring_back", "bring_back=service/db,service/cache", "bring_back_confirmed=true")
         found = markers.identities(markers.tasks(lab, 2))
         assert found == {"db.1": before["db.1"].identity, "cache.1": moved["cache.1"].identity}
+        site.back_up()
+
+
+def test_a_restore_starts_each_task_on_the_data_that_it_had_left(lab_factory, playbook, tmp_path):
+    """w1 fails a day before m1. The last point has what its tasks have written on m1 since."""
+    with lab_factory(1, 1) as lab:
+        site, manager = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"]
+        manager.docker("node", "update", "--availability=pause", "m1")
+        manager.run("docker run --rm -v visitor:/data busybox sh -c 'echo stale > /data/id'")
+        for host in lab.hosts.values():
+            host.run("mkdir /srv/files")
+        for name, source in {"db": "db", "visitor": "visitor", "files": "/srv/files", "cache": "cache"}.items():
+            markers.create(manager, name, source, label=source)
+        before = markers.identities(markers.tasks(lab, 4))
+        site.run("backup_data", "backup_data_give_up=service/visitor")
+
+        manager.docker("node", "update", "--availability=active", "m1")
+        lab.hosts["w1"].kill()
+        moved = markers.identities(markers.tasks(lab, 4))
+        failure = failure_of(site.run("backup_data", "backup_data_give_up=service/cache", check_rc=False))
+        assert all(f"{name}.1 has left its" in failure for name in ("db", "visitor", "files")), failure
+
+        replace_all_hosts(lab, ["m1", "w1"])
+        lost = ("swarm_recovery_point=latest", "restore_move_address=true", "restore_lost_managers=m1")
+        run = site.run("restore", *lost, "restore_confirmed=true", check_rc=False)
+        assert markers.identities(markers.tasks(lab, 4)) == {**before, "cache.1": moved["cache.1"]}, run.stdout
+        assert run.rc == 0, run.stdout
+        assert "db.1 last ran on m1. Its newer writes stay there" in run.stdout
+        assert markers.empty_starts(lab.hosts.values()) == []
         site.back_up()

@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_outlook import image_outlook
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.left_data import copies_of_strayed_services
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_data import DataMovedSinceBackup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import older_dump_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import OptionalTargets
@@ -56,6 +57,7 @@ class DataPlan:
     refusals: list[str] = dataclasses.field(default_factory=list)  #: why some dumps are not restored
     refused_services: list[str] = dataclasses.field(default_factory=list)  #: the names of those that mount them
     outdated: dict[str, list[DataCopy]] = dataclasses.field(default_factory=dict)  #: see DataMovedSinceBackup
+    strayed: dict[str, list[DataCopy]] = dataclasses.field(default_factory=dict)  #: see left_data.py
     without_image: list[str] = dataclasses.field(default_factory=list)  #: the services whose local image is not saved
 
     @classmethod
@@ -81,10 +83,10 @@ class DataPlan:
         plan = cls()
         targets = choice.resolved(succession.targets(point, copies, node_ids), _ATTEMPTED)
         targets = plan._without_refused(play, point, targets, environments)
-        moved = DataMovedSinceBackup(
-            point, targets, {host: info.facts.storage for host, info in play.infos.items() if info.facts.storage}
-        )
+        storage = {host: info.facts.storage for host, info in play.infos.items() if info.facts.storage}
+        moved = DataMovedSinceBackup(point, targets, storage)
         plan.outdated = moved.outdated
+        plan.strayed = copies_of_strayed_services(chosen, moved.targets, storage)
         optional = OptionalTargets(point, succession, node_ids, choice, targets)
         targets = [*moved.targets, *optional.in_lost_swarm([copy for copy in wanted if copy.is_optional])]
         plan.hosts = restoring.host_steps(
@@ -170,7 +172,7 @@ class DataPlan:
             storage,
             volumes=volumes,
             paths=[*storage.paths, *self.sources(host, "bind mount")],
-            copies=[*storage.copies, *self.outdated.get(host, ())],
+            copies=[*storage.copies, *self.outdated.get(host, ()), *self.strayed.get(host, ())],
         )
 
     def checked(self, play: Play) -> Plan:

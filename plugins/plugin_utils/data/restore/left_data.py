@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tell the parking of a restore which copy is current, where a task had left its data at the time of the backup. Pure.
+
+The archive has such a task on the node with the substitute, and the hosts were inspected before they got either copy.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+
+
+def copies_of_strayed_services(
+    chosen: ChosenPoint, targets: t.Iterable[RestoreTarget], hosts: t.Mapping[str, HostStorage]
+) -> dict[str, list[DataCopy]]:
+    """By host, the copies that it will have for the services of which the point has a substitute.
+
+    Those that the point counts for a task were current at its time. A later decision on a surviving host outranks that.
+    """
+    stored = [*chosen.point.copies, *(passed.copy for passed in chosen.passed_over)]
+    services = {use.service for copy in stored if copy.flaw is Flaw.SUBSTITUTE for use in copy.uses}
+    created = int(moment(chosen.point.created))
+    found: dict[str, list[DataCopy]] = {}
+    for target in targets:
+        uses = [use for use in target.copy.uses if use.service in services]
+        if not uses:
+            continue
+        copy = hosts[target.host].copy_of(target.data) if target.host in hosts else None
+        if copy is None or copy.is_empty:
+            copy = DataCopy(target.data.kind, target.source, filled=created, lineage=target.copy.lineage)
+        if not any(use.slots for use in uses):
+            # If the task history has only this copy, its lineage would make the current one look like another replica's.
+            copy = dataclasses.replace(copy, lineage="")
+        elif target.is_current and copy.lineage == target.copy.lineage:
+            copy = dataclasses.replace(copy, chosen=max(copy.chosen, created))
+        found.setdefault(target.host, []).append(copy)
+    return found

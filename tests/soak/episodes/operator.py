@@ -12,7 +12,7 @@ from dataclasses import replace
 from helpers.backup import is_healthy
 from soak import papers, promises
 from soak.applications import DUMP_LOCK
-from soak.problems import LEFT
+from soak.problems import DOWN, LEFT
 from soak.promises import Run, Violation
 from soak.records import Record
 from soak.services import FRONT, Service
@@ -29,9 +29,13 @@ def mend(session: Session) -> None:
     world.settle()
     if not world.problems(patience=10) and not world.drained and not world.leftovers():
         return
+    was_drained = bool(world.drained)
     advice = consult_health(session)
     world.activate()
     world.settle()
+    down = {problem.service for problem in world.problems() if problem.kind == DOWN} if was_drained else set()
+    if any(world.services[name].mode == "global" for name in down):  # it lacked no task while the node was drained
+        advice = consult_health(session)
     destroyed = _give_up_unsaved(session)
     if destroyed:
         for command in promises.playbook_commands(advice, "restore_data")[:1]:

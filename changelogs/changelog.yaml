@@ -839,9 +839,6 @@ releases:
           on a bind mount, the restore or its rerun keeps the download and what the
           task wrote, and starts the service on its data. ``health`` reports volumes
           that await their data.
-        - restore - a task that had left its data when the recovery point was made
-          returns to that data. It used to start on the volume that Swarm had created
-          for it on another node.
         - restore - load every saved digest of a tag, and count the unpacked size
           of a compressed image in the space check.
         - restore - pull an image before loading its copy from the classic store into
@@ -854,6 +851,9 @@ releases:
           archive was made.
         - restore, bring_nodes_back - a job of swarm-cronjob that is pinned to the
           ID of a replaced node no longer runs outside its schedule.
+        - restore, replay - a task that had left its data when the recovery point
+          was made returns to that data. It used to start on the volume that Swarm
+          had created for it on another node.
         - restore, restore_data - keep a partial download after any error of the storage,
           unless the copy is proven bad or the disk is full.
         - restore, restore_data - restore a dump in the saved image that made it,

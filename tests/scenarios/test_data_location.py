@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import pytest
 from helpers import markers
 from helpers.data import failure_of, replace_all_hosts
 from helpers.markers import Site
@@ -37,8 +38,18 @@ def test_the_data_that_a_task_has_left_stays_the_current_one(lab_factory, playbo
         site.back_up()
 
 
-def test_a_restore_starts_each_task_on_the_data_that_it_had_left(lab_factory, playbook, tmp_path):
-    """w1 fails a day before m1. The last point has what its tasks have written on m1 since."""
+@pytest.mark.parametrize(
+    ("recovery", "options", "notice"),
+    [
+        ("restore", ("restore_move_address=true", "restore_lost_managers=m1"), "db.1 last ran on m1"),
+        ("replay", ("replay_start=true",), "it had left that data"),
+    ],
+    ids=["restore", "replay"],
+)
+def test_a_recovery_starts_each_task_on_the_data_that_it_had_left(
+    lab_factory, playbook, tmp_path, recovery, options, notice
+):
+    """w1 fails before m1. The last point has what its tasks have written on m1 since."""
     with lab_factory(1, 1) as lab:
         site, manager = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"]
         manager.docker("node", "update", "--availability=pause", "m1")
@@ -57,10 +68,10 @@ def test_a_restore_starts_each_task_on_the_data_that_it_had_left(lab_factory, pl
         assert all(f"{name}.1 has left its" in failure for name in ("db", "visitor", "files")), failure
 
         replace_all_hosts(lab, ["m1", "w1"])
-        lost = ("swarm_recovery_point=latest", "restore_move_address=true", "restore_lost_managers=m1")
-        run = site.run("restore", *lost, "restore_confirmed=true", check_rc=False)
-        assert markers.identities(markers.tasks(lab, 4)) == {**before, "cache.1": moved["cache.1"]}, run.stdout
-        assert run.rc == 0, run.stdout
-        assert "db.1 last ran on m1. Its newer writes stay there" in run.stdout
+        if recovery == "replay":
+            lab.form_swarm(autolock=False, addresses={})
+        run = site.run(recovery, "swarm_recovery_point=latest", f"{recovery}_confirmed=true", *options)
+        assert markers.identities(markers.tasks(lab, 4)) == {**before, "cache.1": moved["cache.1"]}
+        assert notice in " ".join(run.stdout.split())
         assert markers.empty_starts(lab.hosts.values()) == []
         site.back_up()

@@ -106,6 +106,11 @@ def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
     for host in decided.data.hosts.keys() & node_ids.keys():
         known = decided.volumes.get(node_ids[host], [])
         decided.volumes[node_ids[host]] = sorted({*known, *decided.data.sources(host, "volume")})
+    strayed = {node_ids.get(host): copies for host, copies in decided.data.strayed.items()}
+    decided.host_storage = [
+        dataclasses.replace(storage, copies=[*storage.copies, *strayed.get(storage.node_id, ())])
+        for storage in decided.host_storage
+    ]
 
 
 def _replayed_services(point: Point, options: ReplayOptions) -> set[str]:

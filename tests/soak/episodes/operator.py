@@ -15,7 +15,7 @@ from soak.applications import DUMP_LOCK
 from soak.problems import DOWN, LEFT
 from soak.promises import Run, Violation
 from soak.records import Record
-from soak.services import FRONT, Service
+from soak.services import FRONT, GLOBAL, Service
 from soak.session import Abandoned, Request, Session
 from soak.world import World, within
 
@@ -34,7 +34,7 @@ def mend(session: Session) -> None:
     world.activate()
     world.settle()
     down = {problem.service for problem in world.problems() if problem.kind == DOWN} if was_drained else set()
-    if any(world.services[name].mode == "global" for name in down):  # it lacked no task while the node was drained
+    if any(world.services[name].mode == GLOBAL for name in down):  # it lacked no task while the node was drained
         advice = consult_health(session)
     destroyed = _give_up_unsaved(session)
     if destroyed:

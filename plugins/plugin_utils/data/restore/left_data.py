@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tell the parking of a restore which copy is current, where a task had left its data at the time of the backup. Pure.
+"""Tell restore and replay which copy is current, where a task had left its data at the time of the backup. Pure.
 
 The archive has such a task on the node with the substitute, and the hosts were inspected before they got either copy.
 """

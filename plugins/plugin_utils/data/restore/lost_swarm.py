@@ -86,7 +86,10 @@ class DataPlan:
         storage = {host: info.facts.storage for host, info in play.infos.items() if info.facts.storage}
         moved = DataMovedSinceBackup(point, targets, storage)
         plan.outdated = moved.outdated
-        plan.strayed = copies_of_strayed_services(chosen, moved.targets, storage)
+        of_nodes = {
+            host: info.facts.applications.storage for host, info in play.infos.items() if info.facts.applications
+        }
+        plan.strayed = copies_of_strayed_services(chosen, moved.targets, {**of_nodes, **storage})
         optional = OptionalTargets(point, succession, node_ids, choice, targets)
         targets = [*moved.targets, *optional.in_lost_swarm([copy for copy in wanted if copy.is_optional])]
         plan.hosts = restoring.host_steps(

@@ -139,15 +139,18 @@ def _of_position(spec: Json, history: t.Sequence[Task]) -> Activity:
     """Judge one slot, or one node of a global service. `history` begins with its current task."""
     current = history[0]
     purpose = purpose_of(spec)
-    if not is_active(current):
-        return _without_task(spec, current, purpose)
     last_outcome = next(iter(_outcomes(history)), "")
     has_succeeded = purpose is not Purpose.SERVER and last_outcome == "complete"
-    if current.state == "running":
-        return Activity.FAILING if is_crash_looping(current, history) and not has_succeeded else Activity.RUNNING
     awaits_delay = current.desired == "ready" and is_restarted(spec, "complete") and not is_job(spec)
     is_forgotten = purpose is Purpose.JOB and not last_outcome  # the task history may be switched off
-    if awaits_delay and (has_succeeded or is_forgotten):
+    is_resting = awaits_delay and (has_succeeded or is_forgotten)
+    if is_resting and current.state == "orphaned":  # its node is gone, and Swarm replaces it after the delay
+        return Activity.RESTING
+    if not is_active(current):
+        return _without_task(spec, current, purpose)
+    if current.state == "running":
+        return Activity.FAILING if is_crash_looping(current, history) and not has_succeeded else Activity.RUNNING
+    if is_resting:
         return Activity.RESTING
     is_stuck = current.state in ("new", "pending") and (current.error or seconds_since(current.created) > _SCHEDULING)
     follows_a_crash = bool(_outcomes(history[1:2])) and not has_succeeded

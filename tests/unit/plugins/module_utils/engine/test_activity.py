@@ -90,6 +90,22 @@ def test_a_service_is_judged_by_its_spec_and_its_history(view, made, states, act
     assert (activity_of(spec, tasks).value, runs_to_completion(spec, tasks)) == (activity, is_job)
 
 
+@pytest.mark.parametrize(
+    ("delay", "states", "activity"),
+    [
+        (86400, "orphaned complete", "resting"),
+        (86400, "orphaned failed", "failing"),
+        (86400, "rejected complete", "failing"),
+        (5, "orphaned complete", "failing"),
+    ],
+)
+def test_a_timer_rests_although_the_node_of_its_next_run_was_removed(delay, states, activity):
+    """Swarm replaces such a task only when its delay is over (moby/swarmkit manager/orchestrator/restart)."""
+    waiting, last = history(states)
+    tasks = [dataclasses.replace(waiting, desired="ready"), last]
+    assert activity_of(service(delay=delay)["Spec"], tasks).value == activity
+
+
 def test_a_task_that_was_withdrawn_before_it_had_a_node_does_not_hide_an_exit():
     """The release of a parked service leaves such a task, which is newer than the standby task that has run."""
     spec = service("on-failure")["Spec"]

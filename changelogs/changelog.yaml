@@ -797,6 +797,8 @@ releases:
           is a global service.
         - health - ``old_clients_refused`` no longer advises Engine 29.3.0, which
           still refuses API versions below 1.40.
+        - health - a periodic job whose next run waited on a node that has been removed
+          counts as resting, as it does while that node is down.
         - health - a task that has left its data is still an error after a playbook
           has removed that host's former node entry.
         - health - advise ``recover_quorum`` instead of ``repair`` after a failed
@@ -851,6 +853,8 @@ releases:
           archive was made.
         - restore, bring_nodes_back - a job of swarm-cronjob that is pinned to the
           ID of a replaced node no longer runs outside its schedule.
+        - restore, recover_quorum - wait for a service that was down only because
+          its node was, and let it start early. It used to count as broken.
         - restore, replay - a task that had left its data when the recovery point
           was made returns to that data. It used to start on the volume that Swarm
           had created for it on another node.
@@ -1010,6 +1014,7 @@ releases:
       - jobs.yml
       - killed.yml
       - line-severities.yml
+      - lost-node.yml
       - manual.yml
       - needed-files.yml
       - negative-size.yml

@@ -23,7 +23,7 @@ from ...engine.host_storage import HostStorage
 from ...engine.model import Task, is_job
 from ...engine.placement import ENDED, REPLACED, SchedulerNode, constraints_of, qualifies
 from ...engine.purpose import JOB, Purpose, purpose_of, restart_condition
-from ...engine.running_tasks import by_service, is_restarted
+from ...engine.running_tasks import by_position, by_service, is_restarted
 from ...engine.storage import Policy, local_data, mounts_of, rendered
 from ...moment import moment
 from ...raft import edits
@@ -199,7 +199,10 @@ class ParkingPlan:
             return earlier is not None and earlier.unawaited
         if self._exited(service):
             return False
-        is_down = all(task.state != "running" for task in self._workloads.active_tasks[service["ID"]])
+        # The last task of a node that is down still counts as running, so a service that only waits for it is not broken.
+        placed = by_position(task for task in self._tasks[service["ID"]] if task.node_id and task.desired != "remove")
+        latest = [*self._workloads.active_tasks[service["ID"]], *(history[0] for history in placed)]
+        is_down = all(task.state != "running" for task in latest)
         is_broken = is_down and self._workloads.activity(service) in (Activity.FAILING, Activity.NEVER_STARTED)
         return is_broken or self._workloads.runs_to_completion(service)
 

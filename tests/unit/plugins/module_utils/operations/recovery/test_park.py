@@ -213,6 +213,17 @@ def make_job(store, *, condition=0, delay=0, constraints=(), is_finished=False, 
         store.write([creation("tasks", task.replaced({9: [task.part(9).replaced({2: [576]})], 10: [640]}))])
 
 
+@pytest.mark.parametrize(("state", "is_awaited"), [(512, True), (704, False)], ids=["running", "failed"])
+def test_a_service_that_was_down_only_for_lack_of_its_node_is_awaited(store, state, is_awaited):
+    """The task of a node that is down keeps its last state. Task{id=1, node_id=6}, TaskStatus{err=4} in moby/swarmkit."""
+    (task,) = store.read().tasks.values()
+    replaced = task.replaced({9: [task.part(9).replaced({2: [state]})], 10: [640]})
+    pending = task.replaced({1: [b"successor"], 6: [], 9: [message((2, 64), (4, b"no suitable node"))]})
+    store.write([creation("tasks", replaced), creation("tasks", pending)])
+    store.write(store.plan().entries())
+    assert store.parking().unawaited is not is_awaited
+
+
 def test_a_job_that_was_running_gets_no_standby_task(store):
     make_job(store)
     assert store.plan().entries() == []

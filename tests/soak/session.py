@@ -338,6 +338,8 @@ class Session:
         if self.twist.phase:
             manager = self.world.lab.hosts[self.world.swarm().manager]
             process.wait_for(lambda: phase_of_move(get(manager, "/swarm")) == self.twist.phase)
+            if (self.twist.phase, self.twist.disturbance) == ("started", DEPLOYMENT):
+                step = 0  # the next step is the cleanup, when the move no longer guards against a deployment
             step += process.steps
         return process.wait_for(lambda: process.steps >= step)
 

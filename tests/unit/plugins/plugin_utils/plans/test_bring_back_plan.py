@@ -38,7 +38,15 @@ def task_results(name: str, answer: dict[str, Any]) -> Any:
 
 def test_one_manager_of_one_swarm_does_it() -> None:
     infos = fleet(m1=UNREACHABLE, m3={**info("m3"), "volumes": ["db"]})
-    data = {"hosts": {}, "lines": [], "refusals": [], "refused_services": [], "outdated": {}, "without_image": []}
+    data = {
+        "hosts": {},
+        "lines": [],
+        "refusals": [],
+        "refused_services": [],
+        "outdated": {},
+        "strayed": {},
+        "without_image": [],
+    }
     known = {"cluster_id": "blue", "volumes": {"id-m3": ["db"]}, "nodes": {}, "data": data, "host_storage": []}
     assert bring_back.plan(play(infos, **WORDS)).result_fields() == {
         "host": "m2",

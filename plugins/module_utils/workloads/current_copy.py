@@ -86,21 +86,23 @@ def _last_chosen(evidence: Evidence) -> tuple[int, CurrentCopy]:
     visited = {evidence.claimed, *(run.node_id for run in evidence.runs)}
     own = [copy for node_id, copy in evidence.copies.items() if node_id in visited]
     decisions = [(time, CurrentCopy(key)) for key, time in evidence.labelled.items() if _may_have(evidence, key)]
+    unused = [evidence.copies[node_id] for node_id in _unclaimed(evidence)]
     for node_id, copy in evidence.copies.items():
         if not copy.chosen:
             continue
         if node_id in visited:
             decisions.append((copy.chosen, CurrentCopy(node_id)))
         elif node_id not in evidence.of_others:
-            # A copy of another lineage may belong to a replica that has been scaled away.
-            is_certain = all(own_copy.lineage in ("", copy.lineage) for own_copy in own)
+            # A copy of another lineage may belong to a replica that has been scaled away, or that has left it too.
+            rivals = [other for other in unused if other.chosen == copy.chosen]
+            is_certain = all(other.lineage in ("", copy.lineage) for other in (*own, *rivals))
             decisions.append((copy.chosen, CurrentCopy(node_id, is_certain)))
     if _may_have(evidence, evidence.claimed):
         decisions = [
             (_LONG_AGO, CurrentCopy(evidence.claimed)),
             *(decision for decision in decisions if decision[1].is_certain),
         ]
-    return max(decisions, key=lambda decision: decision[0], default=(0, CurrentCopy()))
+    return max(decisions, key=lambda decision: (decision[0], decision[1].is_certain), default=(0, CurrentCopy()))
 
 
 def _after_stay(evidence: Evidence, home: CurrentCopy, position: int, chosen_at: int) -> CurrentCopy:

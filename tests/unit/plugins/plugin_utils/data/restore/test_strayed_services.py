@@ -60,3 +60,20 @@ def test_only_a_later_decision_keeps_the_task_on_a_surviving_substitute(chosen, 
 def test_other_data_that_survives_in_place_of_the_original_is_not_chosen():
     survivor = DataCopy("volume", "db", created=10, filled=10)
     assert planned(SUBSTITUTE, w1=survivor)["w1"] == [survivor]
+
+
+def two_strayed_replicas():
+    """The second replica has left its data on m2. Its own substitute does not matter to the first."""
+    second = replace(copy_of("db", "m2", use("db", "db", 2)), lineage="second")
+    point = point_of(second, ORIGINAL, SUBSTITUTE)
+    targets = [RestoreTarget(copy, host, copy.source) for copy, host in zip(point.copies, ("m2", "w1", "m1"))]
+    return copies_of_strayed_services(ChosenPoint(point, []), targets, {})
+
+
+def test_replicas_without_a_history_are_not_all_sent_to_one_volume():
+    assert home_of(two_strayed_replicas(), history=("m1",)) is None
+
+
+@pytest.mark.parametrize("home", ["w1", "m2"])
+def test_a_replica_returns_to_the_data_in_its_own_history(home):
+    assert home_of(two_strayed_replicas(), history=(home, "m1")) == home

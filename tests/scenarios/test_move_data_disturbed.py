@@ -96,6 +96,18 @@ def test_a_deployment_of_the_old_pin_after_the_start_leaves_the_service_on_its_n
     assert_nothing_left(lab)
 
 
+def test_a_deployment_of_the_old_pin_during_the_cleanup_fails_the_run_and_keeps_the_data(lab, move, tmp_path):
+    target = lab.host("m1")
+    spec = ask(target, "GET", "/services/app")["Spec"]
+    with halted_before("Clean up the target", move, tmp_path) as (dummy, go_on):
+        deploy(target, spec)
+        wait_for_log(lab.host("w1"), "1@w1,")
+        run = go_on()
+    assert "node.hostname==m1" in failure_of(run)
+    assert target.run(f"cat {VOLUMES}/data/_data/log").stdout == "1@w1,1@m1,"
+    assert_nothing_left(lab)
+
+
 def test_only_the_user_returns_to_the_source_once_a_task_has_run_well(lab, move):
     check = ["--health-cmd=test $NODE = w1", "--health-interval=1s", "--health-retries=1000"]
     create(lab, "side", ON_W1, DATA, "--env=NODE={{.Node.Hostname}}", *check)

@@ -201,7 +201,8 @@ def test_files_and_a_volume_are_restored(awx, lab):
         "Swarm restore files", restore_files_source="shop", restore_files_host="w1", restore_files_directory="/srv"
     )
     assert lab.host("w1").run("cat /srv/shop.restored-*/orders").stdout == "42\n"
-    plan = awx.launch("Swarm restore data", fails=True, restore_data="volume/shop").output
+    unconfirmed = {"restore_data": "volume/shop", "restore_data_confirmed": "false"}
+    plan = awx.launch("Swarm restore data", fails=True, **unconfirmed).output
     assert "restore_data_confirmed: true" in plan and "env/extravars" not in plan
     awx.launch("Swarm restore data", restore_data="volume/shop", restore_data_confirmed="true")
     assert damage.in_task(lab.host("m1"), "shop", "cat /data/orders") == "42"

@@ -56,8 +56,8 @@ class Site:
         site = {**self.repository.variables(keep_last=1), "swarm_data_select": ["service/files", *selected]}
         return self.playbook(self.lab, "backup_data", {**site, **variables}, args, check_rc=False, env=STATS)
 
-    def good_point(self, *selected: str) -> Point:
-        run = self.back_up(*selected)
+    def good_point(self, *selected: str, **variables: Any) -> Point:
+        run = self.back_up(*selected, **variables)
         assert run.rc == 0, run.readable()[-4000:]
         (point,) = self.repository.points()
         assert point.is_complete
@@ -203,10 +203,11 @@ def test_retention_frees_the_data_of_removed_points(lab: Lab, playbook: RunPlayb
     large = files_of(site.lab.host("m1"), "files") / "large"
     size = 70 * MIB  # after a smaller change, the prune would wait for a week
     large.write_bytes(os.urandom(size))
-    old = site.good_point()
+    no_images = {name: {"image": False} for name in ("files", "remote")}
+    old = site.good_point(swarm_data_services=no_images)
     assert stored_bytes() > size
     large.write_bytes(os.urandom(size))
-    new = site.good_point()
+    new = site.good_point(swarm_data_services=no_images)
     large.unlink()
     assert new.id > old.id
     assert set(map(point_of, site.repository.snapshots("volumes"))) == {new.id}

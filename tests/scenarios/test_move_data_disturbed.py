@@ -96,15 +96,16 @@ def test_a_deployment_of_the_old_pin_after_the_start_leaves_the_service_on_its_n
     assert_nothing_left(lab)
 
 
-def test_a_deployment_of_the_old_pin_during_the_cleanup_fails_the_run_and_keeps_the_data(lab, move, tmp_path):
+def test_a_deployment_of_the_old_pin_during_the_cleanup_fails_with_a_working_remedy(lab, move, playbook, tmp_path):
     target = lab.host("m1")
     spec = ask(target, "GET", "/services/app")["Spec"]
     with halted_before("Clean up the target", move, tmp_path) as (dummy, go_on):
         deploy(target, spec)
         wait_for_log(lab.host("w1"), "1@w1,")
         run = go_on()
-    assert "node.hostname==m1" in failure_of(run)
-    assert target.run(f"cat {VOLUMES}/data/_data/log").stdout == "1@w1,1@m1,"
+    assert "bring_nodes_back_send_back=app" in failure_of(run)
+    playbook(lab, "bring_nodes_back", args=typed(bring_nodes_back_send_back="app"))
+    assert seen_by(lab, "app") == {1: ("m1", "1@w1,1@m1,1@m1,")}
     assert_nothing_left(lab)
 
 

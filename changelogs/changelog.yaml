@@ -813,6 +813,8 @@ releases:
         - health - warn of a manager of the inventory that is in no swarm.
         - health - warn of overlay networks that have not formed, also in the first
           two minutes after an engine start.
+        - health, backup_data - report a replica that has left its data for the restored
+          volume of another replica. That restore was taken for a decision about both.
         - health, unlock, bring_nodes_back - print a command that starts a server
           that its restart policy has left down, on its data. Report a global service
           that has lost only some of its tasks in this way.
@@ -1024,6 +1026,7 @@ releases:
       - power-failure.yml
       - readiness.yml
       - restore-in-place.yml
+      - restored-replicas.yml
       - staging.yml
       - storage-failures.yml
       - strayed.yml

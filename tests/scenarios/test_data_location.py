@@ -75,3 +75,54 @@ def test_a_recovery_starts_each_task_on_the_data_that_it_had_left(
         assert notice in " ".join(run.stdout.split())
         assert markers.empty_starts(lab.hosts.values()) == []
         site.back_up()
+
+
+def test_a_restore_returns_replicas_whose_history_has_lost_their_nodes(lab_factory, playbook, tmp_path):
+    """Scaling to 0 deletes the history. Both workers fail before the replicas start again, on m1."""
+    with lab_factory(1, 2) as lab:
+        site = Site(lab, playbook, tmp_path / "points")
+        manager = lab.hosts["m1"]
+        manager.docker("node", "update", "--availability=pause", "m1")
+        markers.create(manager, "db", "db", "--replicas=2")
+        before = markers.identities(markers.tasks(lab, 2))
+        assert len(set(before.values())) == 2
+        site.back_up()
+
+        manager.docker("node", "update", "--availability=active", "m1")
+        manager.docker("service", "scale", "--detach", "db=0")
+        wait_until(lambda: not manager.api("GET", "/tasks")[1], timeout=60, what="an empty task history")
+        for worker in ("w1", "w2"):
+            lab.hosts[worker].kill()
+        wait_until(lambda: manager.docker("node", "ls").count("Down") == 2, timeout=90, what="two down nodes")
+        manager.docker("service", "scale", "--detach", "db=2")
+        markers.tasks(lab, 2)
+        failure = failure_of(site.run("backup_data", check_rc=False))
+        assert all(f"{name} has left its" in failure for name in before), failure
+
+        replace_all_hosts(lab, ["m1", "w1", "w2"])
+        lost = ("swarm_recovery_point=latest", "restore_move_address=true", "restore_lost_managers=m1")
+        run = site.run("restore", *lost, "restore_confirmed=true", check_rc=False)
+        assert markers.identities(markers.tasks(lab, 2)) == before, run.stdout
+        assert run.rc == 0, run.stdout
+        assert markers.empty_starts(lab.hosts.values()) == []
+        site.back_up()
+
+
+def test_a_restore_returns_a_replica_that_had_moved_to_the_volume_of_another(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 1) as lab:
+        site = Site(lab, playbook, tmp_path / "points")
+        markers.create(lab.hosts["m1"], "db", "db", "--replicas=2")
+        before = markers.identities(markers.tasks(lab, 2))
+        assert len(set(before.values())) == 2
+        site.back_up()
+
+        lab.hosts["w1"].kill()
+        markers.tasks(lab, 2)
+        assert "has left its" in failure_of(site.run("backup_data", check_rc=False))
+
+        replace_all_hosts(lab, ["m1", "w1"])
+        lost = ("swarm_recovery_point=latest", "restore_move_address=true", "restore_lost_managers=m1")
+        run = site.run("restore", *lost, "restore_confirmed=true", check_rc=False)
+        assert markers.identities(markers.tasks(lab, 2)) == before, run.stdout
+        assert run.rc == 0, run.stdout
+        site.back_up()

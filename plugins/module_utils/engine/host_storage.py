@@ -43,6 +43,7 @@ class DataCopy:
     lineage: str = ""  #: see data/lineage.py, also for the next two
     replaced: t.Sequence[str] = ()
     chosen: int = 0
+    claimed_by: t.Sequence[str] = ()  #: the tasks, as SERVICE.SLOT, for which a recovery point counts this copy
 
     @property
     def since(self) -> int:

@@ -73,6 +73,13 @@ def current_copy(evidence: Evidence) -> CurrentCopy:
     return _older_than_history(evidence, choice)
 
 
+def nodes_around(runs: t.Sequence[TaskRun], time: int) -> list[str]:
+    """The node on which a task was at a time, and the one on which it started next."""
+    before = [run.node_id for run in runs if run.created < time]
+    after = [run.node_id for run in runs if run.created >= time]
+    return [*before[-1:], *after[:1]]
+
+
 def _may_have(evidence: Evidence, node_id: str) -> bool:
     return node_id in evidence.copies or node_id in evidence.unknown
 
@@ -102,7 +109,12 @@ def _last_chosen(evidence: Evidence) -> tuple[int, CurrentCopy]:
             (_LONG_AGO, CurrentCopy(evidence.claimed)),
             *(decision for decision in decisions if decision[1].is_certain),
         ]
-    return max(decisions, key=lambda decision: (decision[0], decision[1].is_certain), default=(0, CurrentCopy()))
+
+    def rank(decision: tuple[int, CurrentCopy]) -> tuple[int, bool, bool]:
+        time, choice = decision
+        return time, choice.is_certain, choice.node_id == evidence.claimed
+
+    return max(decisions, key=rank, default=(0, CurrentCopy()))
 
 
 def _after_stay(evidence: Evidence, home: CurrentCopy, position: int, chosen_at: int) -> CurrentCopy:

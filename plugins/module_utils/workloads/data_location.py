@@ -25,7 +25,7 @@ from ..engine.running_tasks import by_service
 from ..engine.storage import LocalData, Policy, local_data
 from ..errors import Refused
 from ..moment import moment
-from .current_copy import CurrentCopy, Evidence, TaskRun, current_copy
+from .current_copy import CurrentCopy, Evidence, TaskRun, current_copy, nodes_around
 from .first_run import FIRST_RUN, first_run_label
 from .node_map import Match, NodeMap
 from .overrides.parking_label import Parking
@@ -34,6 +34,8 @@ from .workload import Workloads
 
 #: The ID of the node on whose copy a task ran at the last backup, by service name, slot and data.
 Claims = t.Mapping[t.Tuple[str, int, LocalData], str]
+#: By node ID and data, the slots that have used that copy, and whether a decision for the copy was meant for each.
+_Visitors = t.Mapping[t.Tuple[str, LocalData], t.Mapping[int, bool]]
 
 
 class Status(enum.Enum):
@@ -124,7 +126,7 @@ class DataLocator:
     def __init__(self, workloads: Workloads, hosts: t.Mapping[str, HostStorage], claims: Claims | None = None) -> None:
         self._workloads = workloads
         self._nodes = workloads.nodes
-        self._claims = claims or {}
+        self._claims = claims or _claims_on(hosts)
         self._claimed_nodes = collections.defaultdict(set)
         for (name, slot, dummy), node_id in self._claims.items():
             self._claimed_nodes[name, slot].add(node_id)
@@ -208,11 +210,14 @@ class DataLocator:
     def _of_slots(
         self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]], nodes: t.Mapping[int, str]
     ) -> list[TaskData]:
-        visitors = collections.defaultdict(set)
+        visitors: dict[tuple[str, LocalData], dict[int, bool]] = collections.defaultdict(dict)
         for slot, own in runs.items():
-            for node_id in {*(stay.node_id for stay in own), *self._claimed_nodes[service["Spec"]["Name"], slot]}:
+            claimed = self._claimed_nodes[service["Spec"]["Name"], slot]
+            for node_id in {*(stay.node_id for stay in own), *claimed}:
                 for data in self._data(service, slot, node_id):
-                    visitors[node_id, data].add(slot)
+                    copy = self._hosts[node_id].copy_of(data) if node_id in self._hosts else None
+                    was_there = copy is not None and node_id in nodes_around(own, copy.chosen)
+                    visitors[node_id, data][slot] = was_there or node_id in claimed
         found = (self._of_slot(service, slot, nodes.get(slot, ""), runs[slot], visitors) for slot in sorted(runs))
         return self._without_exchanges(service, [task_data for task_data in found if task_data.data])
 
@@ -251,7 +256,7 @@ class DataLocator:
         slot: int,
         node_id: str,
         runs: t.Sequence[TaskRun],
-        visitors: t.Mapping[tuple[str, LocalData], t.AbstractSet[int]],
+        visitors: _Visitors,
     ) -> TaskData:
         choices: dict[int, CurrentCopy] = {}
         for position in range(len(self._data(service, slot, ""))):
@@ -294,7 +299,7 @@ class DataLocator:
         slot: int,
         position: int,
         runs: t.Sequence[TaskRun],
-        visitors: t.Mapping[tuple[str, LocalData], t.AbstractSet[int]],
+        visitors: _Visitors,
     ) -> Evidence | None:
         """Collect the evidence on one mount of a slot. None if a node reports it as shared storage."""
         name = service["Spec"]["Name"]
@@ -316,11 +321,13 @@ class DataLocator:
             if host and host.is_shared(data):
                 return None
             copy = host.copy_of(data) if host else None
+            slots = visitors.get((node_id, data), {})
             if copy:
-                copies[node_id] = copy
+                is_chosen_for_others = copy.chosen and not slots.get(slot) and any(slots.values())
+                copies[node_id] = dataclasses.replace(copy, chosen=0) if is_chosen_for_others else copy
             elif node_id in named and (host is None or host.holds(data) is None):
                 unknown[node_id] = _is_down(self._nodes[node_id])
-            other_slots = visitors.get((node_id, data), frozenset()) - {slot}
+            other_slots = slots.keys() - {slot}
             if other_slots or self._users.get((node_id, data), set()) - {service["ID"]}:
                 of_others.add(node_id)
         return Evidence(runs, copies, unknown, labelled, of_others, claimed)
@@ -346,6 +353,17 @@ class DataLocator:
     def _settled(self, service: Json, task: TaskData) -> TaskData:
         data = self._data(service, task.slot, task.node)
         return TaskData(task.service_id, task.service, task.slot, data, task.node, task.node)
+
+
+def _claims_on(hosts: t.Mapping[str, HostStorage]) -> Claims:
+    """The claims that a restore has entered in the copies. Two copies that are claimed for one mount prove nothing."""
+    holders = collections.defaultdict(list)
+    for node_id, host in hosts.items():
+        for data, copy in host.stored.items():
+            for task in copy.claimed_by:
+                service, slot = task.rsplit(".", 1)
+                holders[service, int(slot), data].append(node_id)
+    return {mount: node_ids[0] for mount, node_ids in holders.items() if len(node_ids) == 1}
 
 
 def _is_down(node: Node) -> bool:

@@ -21,12 +21,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 def copies_of_strayed_services(
     chosen: ChosenPoint, targets: t.Iterable[RestoreTarget], hosts: t.Mapping[str, HostStorage]
 ) -> dict[str, list[DataCopy]]:
-    """By host, the copies that it will have for the services of which the point has a substitute.
+    """By host, the copies that it will have for the services of which a task may have left its data.
 
     Those that the point counts for a task were current at its time. A later decision on a surviving host outranks that.
     """
     stored = [*chosen.point.copies, *(passed.copy for passed in chosen.passed_over)]
     services = {use.service for copy in stored if copy.flaw is Flaw.SUBSTITUTE for use in copy.uses}
+    if not chosen.point.is_complete:
+        # A replica that has moved to the volume of another one has no substitute.
+        services.update(use.service for copy in stored for use in copy.uses if max(use.slots, default=0) > 1)
     created = int(moment(chosen.point.created))
     found: dict[str, list[DataCopy]] = {}
     for target in targets:
@@ -36,10 +39,8 @@ def copies_of_strayed_services(
         copy = hosts[target.host].copy_of(target.data) if target.host in hosts else None
         if copy is None or copy.is_empty:
             copy = DataCopy(target.data.kind, target.source, filled=created, lineage=target.copy.lineage)
-        if not any(use.slots for use in uses):
-            # If the task history has only this copy, its lineage would make the current one look like another replica's.
-            copy = dataclasses.replace(copy, lineage="")
-        elif target.is_current and copy.lineage == target.copy.lineage:
-            copy = dataclasses.replace(copy, chosen=max(copy.chosen, created))
+        tasks = sorted({f"{use.service}.{slot}" for use in uses for slot in use.slots})
+        if tasks and target.is_current and copy.lineage == target.copy.lineage:
+            copy = dataclasses.replace(copy, chosen=max(copy.chosen, created), claimed_by=tasks)
         found.setdefault(target.host, []).append(copy)
     return found

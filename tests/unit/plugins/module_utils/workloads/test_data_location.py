@@ -202,3 +202,27 @@ def test_the_order_of_the_facts_does_not_matter():
         tasks, places = rng.sample(workloads.tasks, len(workloads.tasks)), workloads.places[::-1]
         shuffled = dataclasses.replace(workloads, tasks=tasks, places=places)
         assert locate_data(shuffled, dict(hosts[::-1])) == history.located(), seed
+
+
+def restored_replicas():
+    """Both volumes have one name, and the one on b was restored last."""
+    history = History().start("a").start("b", 2).scale_to_zero()
+    return history.give_up_for("a").give_up_for("b", 2).start("a").start("b", 2)
+
+
+@pytest.mark.parametrize("hosts", ["b", "bc", "cb"])
+def test_the_restore_of_another_replica_is_no_decision_for_one_that_moves_there(hosts):
+    assert restored_replicas().visit(hosts).summary() == ["left a", "at home b"]
+
+
+def test_a_restored_replica_is_at_home_after_a_visit_to_the_other():
+    assert restored_replicas().visit("ba").summary() == ["at home a", "at home b"]
+
+
+def test_a_restored_replica_can_give_up_its_data_for_that_of_the_other():
+    assert restored_replicas().visit("b").give_up_for("b").summary() == ["at home b", "at home b"]
+
+
+def test_a_restore_can_put_two_replicas_on_one_volume():
+    history = restored_replicas().give_up_for("b").start("b").start("b", 2)
+    assert history.summary() == ["at home b", "at home b"]

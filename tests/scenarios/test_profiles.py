@@ -67,7 +67,9 @@ def test_the_main_job(lab_factory, engine, profile):
             return run_unprivileged(user, f"ansible-playbook -i inventory quorate.swarm.{name}{options}")
 
         assert play("prepare").count("all requirements are met") == 2
-        assert f"{worker.kind.profile.data_root}/volumes" not in play("backup_data")
+        # The agent's mount is not data, but a new host with another data root would lack it.
+        volumes = f"{worker.kind.profile.data_root}/volumes"
+        assert volumes not in play("backup_data").replace(f"depends on host path {volumes}", "")
         play("verify_backup", "verify_backup_host=m1", "verify_backup_data=true")
         play("health")
 

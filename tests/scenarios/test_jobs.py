@@ -170,14 +170,14 @@ def test_a_restore_starts_exited_servers_and_restarts_clients_that_gave_up(lab_f
         def running(host):
             return sorted(host.docker("ps", '--format={{.Label "com.docker.swarm.service.name"}}').split())
 
-        # More than the restore loads before the swarm, and an import that outlasts the patience of the clients.
+        # More than the restore loads before the swarm, and an import that lasts until the worker has joined.
         create(
             manager,
             "db",
             "test -e /data/ok || { head -c 70000000 /dev/zero >/data/rows; touch /data/ok; }; httpd -f -p 8080 -h /data",
             "--network=host",
             "--label=quorate.swarm.backup.dump=tar -C /data -c .",
-            "--label=quorate.swarm.backup.restore=tar -C /data -x; sleep 15",
+            "--label=quorate.swarm.backup.restore=tar -C /data -x; sleep 60",
             volume="rows",
             where=on_manager,
         )

@@ -29,7 +29,8 @@ RESULTS = BUILD / "long"
 SHARDS = {
     "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare* bad_input typed_input",
     "backup": "backup* fleet retention_series realistic_backup",
-    "copies": "quick_start single_server data_copies offsite* schedule* awx_* existing_repo released_repo wrapper_role module_examples",
+    "copies": "data_copies offsite*",
+    "integration": "quick_start single_server schedule* awx_* existing_repo released_repo wrapper_role module_examples",
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause needed_files data_repository data_streams",
     "data-restore": "restore_data* restore_files data_kinds data_layouts data_location data_placement data_registry released_data",
     "data-size": "large_data late_deployment incremental_databases file_systems",

@@ -21,6 +21,7 @@ jobs:
           - lab
           - backup
           - copies
+          - integration
           - data-backup
           - data-restore
           - data-size

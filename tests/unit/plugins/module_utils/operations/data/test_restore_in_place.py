@@ -320,6 +320,7 @@ def _rot(scene):
         def flip():
             content = bytearray(pack.read_bytes())
             content[50_000] ^= 1
+            pack.chmod(0o600)
             pack.write_bytes(content)
 
         return flip
@@ -430,6 +431,7 @@ def test_an_undo_does_not_take_later_data_for_a_snapshot_that_cannot_be_read(sce
     stored = json.loads(scene.repository.restic("snapshots", "--json", "--tag", tags))[-1]
     file = Path(scene.repository.options["repository"], "snapshots", stored["id"])
     content = file.read_bytes()
+    file.chmod(0o600)
     file.write_bytes(content[:-1])
     try:
         result = scene.restore(undo=FIRST, undo_id=THIRD, environment=[f"RESTIC_CACHE_DIR={scene.node.folder}/cache"])

@@ -200,8 +200,7 @@ class DataLocator:
         return found
 
     def _is_examined(self, service: Json, slot: int, node_id: str) -> bool:
-        host = self._hosts.get(node_id)
-        copies = [host.copy_of(data) if host else None for data in self._data(service, slot, node_id)]
+        copies = [self._copy_on(node_id, data) for data in self._data(service, slot, node_id)]
         return all(copy is not None and (copy.since or copy.is_empty) for copy in copies)
 
     def run_of(self, task: Task) -> TaskRun:
@@ -215,7 +214,7 @@ class DataLocator:
             claimed = self._claimed_nodes[service["Spec"]["Name"], slot]
             for node_id in {*(stay.node_id for stay in own), *claimed}:
                 for data in self._data(service, slot, node_id):
-                    copy = self._hosts[node_id].copy_of(data) if node_id in self._hosts else None
+                    copy = self._copy_on(node_id, data)
                     was_there = copy is not None and node_id in nodes_around(own, copy.chosen)
                     visitors[node_id, data][slot] = was_there or node_id in claimed
         found = (self._of_slot(service, slot, nodes.get(slot, ""), runs[slot], visitors) for slot in sorted(runs))
@@ -289,8 +288,11 @@ class DataLocator:
             tuple(behind),
         )
 
+    def _copy_on(self, node_id: str, data: LocalData) -> DataCopy | None:
+        return self._hosts[node_id].copy_of(data) if node_id in self._hosts else None
+
     def _has_content(self, node_id: str, data: LocalData) -> bool:
-        copy = self._hosts[node_id].copy_of(data) if node_id in self._hosts else None
+        copy = self._copy_on(node_id, data)
         return copy is None or not copy.is_empty
 
     def _evidence(

@@ -813,6 +813,8 @@ releases:
         - health - warn of a manager of the inventory that is in no swarm.
         - health - warn of overlay networks that have not formed, also in the first
           two minutes after an engine start.
+        - health, backup_data - ``backup_data_give_up`` for one replica no longer
+          hides a later move of another replica to the same volume.
         - health, backup_data - report a replica that has left its data for the restored
           volume of another replica. That restore was taken for a decision about both.
         - health, unlock, bring_nodes_back - print a command that starts a server
@@ -1025,6 +1027,7 @@ releases:
       - own-plays.yml
       - power-failure.yml
       - readiness.yml
+      - replica-gives-up.yml
       - restore-in-place.yml
       - restored-replicas.yml
       - staging.yml

@@ -126,3 +126,40 @@ def test_a_restore_returns_a_replica_that_had_moved_to_the_volume_of_another(lab
         assert markers.identities(markers.tasks(lab, 2)) == before, run.stdout
         assert run.rc == 0, run.stdout
         site.back_up()
+
+
+def test_data_that_one_replica_gives_up_does_not_excuse_the_move_of_another(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 2) as lab:
+        site = Site(lab, playbook, tmp_path / "points")
+        manager = lab.hosts["m1"]
+
+        def drain(worker):
+            manager.docker("node", "update", "--availability=drain", worker)
+            wait_until(
+                lambda: all(task.host != worker for task in markers.tasks(lab, 2).values()), timeout=60, what="a move"
+            )
+
+        manager.docker("node", "update", "--availability=pause", "m1")
+        markers.create(manager, "db", "db", "--replicas=2")
+        markers.tasks(lab, 2)
+        site.back_up()
+        manager.docker("node", "update", "--availability=active", "m1")
+        drain("w2")
+        site.run("backup_data", "backup_data_give_up=service/db")
+        before = markers.identities(markers.tasks(lab, 2))
+        assert len(set(before.values())) == 2
+
+        drain("w1")
+        run = site.run("backup_data", check_rc=False)
+        assert run.rc != 0, run.stdout
+        assert "has left its volume db on w1" in failure_of(run)
+
+        manager.docker("node", "update", "--availability=active", "w1")
+        site.run("bring_nodes_back", "bring_nodes_back_send_back=db")
+        assert markers.identities(markers.tasks(lab, 2)) == before
+        point = site.back_up()
+        site.run(
+            "restore_data", "restore_data=service/db", f"swarm_recovery_point={point}", "restore_data_confirmed=true"
+        )
+        assert markers.identities(markers.tasks(lab, 2)) == before
+        site.back_up()

@@ -73,11 +73,25 @@ def current_copy(evidence: Evidence) -> CurrentCopy:
     return _older_than_history(evidence, choice)
 
 
-def nodes_around(runs: t.Sequence[TaskRun], time: int) -> list[str]:
-    """The node on which a task was at a time, and the one on which it started next."""
-    before = [run.node_id for run in runs if run.created < time]
-    after = [run.node_id for run in runs if run.created >= time]
-    return [*before[-1:], *after[:1]]
+def chosen_for(node_id: str, chosen_at: int, runs: t.Mapping[int, t.Sequence[TaskRun]], claiming: set[int]) -> set[int]:
+    """The slots for which the copy on a node was chosen. Its record has only the time of that decision.
+
+    They are the slots that used the copy then, or at the last backup. A slot that started there next counts only if
+    the copy had no owner: a restore does not send a working task to the volume of another.
+    """
+    present = set()
+    staying = set()
+    arriving = set()
+    for slot, own in runs.items():
+        last = [run.node_id for run in own if run.created < chosen_at][-1:]
+        following = [run.node_id for run in own if run.created >= chosen_at][:1]
+        if node_id in last:
+            present.add(slot)
+        if node_id in following:
+            arriving.add(slot)
+        if {*last, *following} == {node_id}:
+            staying.add(slot)
+    return present | (claiming or staying or arriving)
 
 
 def _may_have(evidence: Evidence, node_id: str) -> bool:

@@ -25,7 +25,7 @@ from ..engine.running_tasks import by_service
 from ..engine.storage import LocalData, Policy, local_data
 from ..errors import Refused
 from ..moment import moment
-from .current_copy import CurrentCopy, Evidence, TaskRun, current_copy, nodes_around
+from .current_copy import CurrentCopy, Evidence, TaskRun, chosen_for, current_copy
 from .first_run import FIRST_RUN, first_run_label
 from .node_map import Match, NodeMap
 from .overrides.parking_label import Parking
@@ -209,16 +209,24 @@ class DataLocator:
     def _of_slots(
         self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]], nodes: t.Mapping[int, str]
     ) -> list[TaskData]:
-        visitors: dict[tuple[str, LocalData], dict[int, bool]] = collections.defaultdict(dict)
-        for slot, own in runs.items():
-            claimed = self._claimed_nodes[service["Spec"]["Name"], slot]
-            for node_id in {*(stay.node_id for stay in own), *claimed}:
-                for data in self._data(service, slot, node_id):
-                    copy = self._copy_on(node_id, data)
-                    was_there = copy is not None and node_id in nodes_around(own, copy.chosen)
-                    visitors[node_id, data][slot] = was_there or node_id in claimed
+        visitors = self._visitors(service, runs)
         found = (self._of_slot(service, slot, nodes.get(slot, ""), runs[slot], visitors) for slot in sorted(runs))
         return self._without_exchanges(service, [task_data for task_data in found if task_data.data])
+
+    def _visitors(self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]]) -> _Visitors:
+        name = service["Spec"]["Name"]
+        histories: dict[tuple[str, LocalData], dict[int, t.Sequence[TaskRun]]] = collections.defaultdict(dict)
+        for slot, own in runs.items():
+            for node_id in {*(run.node_id for run in own), *self._claimed_nodes[name, slot]}:
+                for data in self._data(service, slot, node_id):
+                    histories[node_id, data][slot] = own
+        visitors = {}
+        for (node_id, data), slots in histories.items():
+            copy = self._copy_on(node_id, data)
+            claiming = {slot for slot in slots if node_id in self._claimed_nodes[name, slot]}
+            meant = chosen_for(node_id, copy.chosen, slots, claiming) if copy and copy.chosen else set()
+            visitors[node_id, data] = {slot: slot in meant for slot in slots}
+        return visitors
 
     def _data(self, service: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:
         """Locate the data of each slot. A service without tasks is represented by its first slot."""

@@ -224,5 +224,48 @@ def test_a_restored_replica_can_give_up_its_data_for_that_of_the_other():
 
 
 def test_a_restore_can_put_two_replicas_on_one_volume():
-    history = restored_replicas().give_up_for("b").start("b").start("b", 2)
+    history = restored_replicas().restore("b", "b").start("b", 2)
     assert history.summary() == ["at home b", "at home b"]
+
+
+def second_replica_on_a_new_volume():
+    """It has given up its data on c for the volume on b. That restarts no task."""
+    return History().start("a").visit("cb", 2).give_up_for("b", 2)
+
+
+def homes_after_a_backup(history):
+    """The last backup has seen the first replica on a, and the second on b."""
+    data = LocalData("volume", "data")
+    claims = {("db", 1, data): "id-a", ("db", 2, data): "id-b"}
+    return [task.home for task in locate_data(history.workloads(), history.hosts(), claims)]
+
+
+@pytest.mark.parametrize("restarts", ["", "b"])
+def test_a_replica_gives_up_its_data_for_itself_alone(restarts):
+    history = second_replica_on_a_new_volume().visit(restarts, 2).visit("b")
+    assert history.summary() == ["left a", "at home b"]
+
+
+def test_a_backup_knows_whose_volume_was_chosen_if_both_replicas_have_moved():
+    history = second_replica_on_a_new_volume().visit("d", 2).visit("b")
+    assert homes_after_a_backup(history) == ["id-a", "id-b"]
+
+
+@pytest.mark.parametrize("chosen", [restored_replicas, second_replica_on_a_new_volume])
+def test_a_backup_knows_whose_volume_was_chosen_without_a_history(chosen):
+    history = chosen().scale_to_zero().start("b").start("b", 2)
+    assert homes_after_a_backup(history) == ["id-a", "id-b"]
+
+
+@pytest.mark.parametrize("chosen", [restored_replicas, second_replica_on_a_new_volume])
+@pytest.mark.parametrize("keeps_history", [True, False])
+@pytest.mark.parametrize("hosts", ["ab", "ba"])
+def test_replicas_may_restart_or_swap_after_a_choice(chosen, keeps_history, hosts):
+    history = chosen() if keeps_history else chosen().scale_to_zero()
+    history.start(hosts[0]).start(hosts[1], 2)
+    assert homes_after_a_backup(history) == [f"id-{host}" for host in hosts]
+    assert history.summary() == [f"at home {host}" for host in hosts]
+
+
+def test_data_that_was_given_up_for_a_shared_volume_does_not_return():
+    assert restored_replicas().visit("b").give_up_for("b").visit("c").summary() == ["at home c", "at home b"]

@@ -12,6 +12,15 @@ from helpers.markers import Site
 
 from quorate_lab.process import wait_until
 
+RECOVERIES = {"restore": ("restore_move_address=true", "restore_lost_managers=m1"), "replay": ("replay_start=true",)}
+
+
+def recover_on_new_hosts(site, recovery):
+    replace_all_hosts(site.lab, list(site.lab.hosts))
+    if recovery == "replay":
+        site.lab.form_swarm(autolock=False, addresses={})
+    return site.run(recovery, "swarm_recovery_point=latest", f"{recovery}_confirmed=true", *RECOVERIES[recovery])
+
 
 def test_the_data_that_a_task_has_left_stays_the_current_one(lab_factory, playbook, tmp_path):
     with lab_factory(1, 1) as lab:
@@ -39,16 +48,9 @@ def test_the_data_that_a_task_has_left_stays_the_current_one(lab_factory, playbo
 
 
 @pytest.mark.parametrize(
-    ("recovery", "options", "notice"),
-    [
-        ("restore", ("restore_move_address=true", "restore_lost_managers=m1"), "db.1 last ran on m1"),
-        ("replay", ("replay_start=true",), "it had left that data"),
-    ],
-    ids=["restore", "replay"],
+    ("recovery", "notice"), [("restore", "db.1 last ran on m1"), ("replay", "it had left that data")], ids=RECOVERIES
 )
-def test_a_recovery_starts_each_task_on_the_data_that_it_had_left(
-    lab_factory, playbook, tmp_path, recovery, options, notice
-):
+def test_a_recovery_starts_each_task_on_the_data_that_it_had_left(lab_factory, playbook, tmp_path, recovery, notice):
     """w1 fails before m1. The last point has what its tasks have written on m1 since."""
     with lab_factory(1, 1) as lab:
         site, manager = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"]
@@ -67,17 +69,15 @@ def test_a_recovery_starts_each_task_on_the_data_that_it_had_left(
         failure = failure_of(site.run("backup_data", "backup_data_give_up=service/cache", check_rc=False))
         assert all(f"{name}.1 has left its" in failure for name in ("db", "visitor", "files")), failure
 
-        replace_all_hosts(lab, ["m1", "w1"])
-        if recovery == "replay":
-            lab.form_swarm(autolock=False, addresses={})
-        run = site.run(recovery, "swarm_recovery_point=latest", f"{recovery}_confirmed=true", *options)
+        run = recover_on_new_hosts(site, recovery)
         assert markers.identities(markers.tasks(lab, 4)) == {**before, "cache.1": moved["cache.1"]}
         assert notice in " ".join(run.stdout.split())
         assert markers.empty_starts(lab.hosts.values()) == []
         site.back_up()
 
 
-def test_a_restore_returns_replicas_whose_history_has_lost_their_nodes(lab_factory, playbook, tmp_path):
+@pytest.mark.parametrize("recovery", RECOVERIES)
+def test_a_recovery_returns_replicas_whose_history_has_lost_their_nodes(lab_factory, playbook, tmp_path, recovery):
     """Scaling to 0 deletes the history. Both workers fail before the replicas start again, on m1."""
     with lab_factory(1, 2) as lab:
         site = Site(lab, playbook, tmp_path / "points")
@@ -99,16 +99,16 @@ def test_a_restore_returns_replicas_whose_history_has_lost_their_nodes(lab_facto
         failure = failure_of(site.run("backup_data", check_rc=False))
         assert all(f"{name} has left its" in failure for name in before), failure
 
-        replace_all_hosts(lab, ["m1", "w1", "w2"])
-        lost = ("swarm_recovery_point=latest", "restore_move_address=true", "restore_lost_managers=m1")
-        run = site.run("restore", *lost, "restore_confirmed=true", check_rc=False)
+        run = recover_on_new_hosts(site, recovery)
         assert markers.identities(markers.tasks(lab, 2)) == before, run.stdout
-        assert run.rc == 0, run.stdout
         assert markers.empty_starts(lab.hosts.values()) == []
         site.back_up()
 
 
-def test_a_restore_returns_a_replica_that_had_moved_to_the_volume_of_another(lab_factory, playbook, tmp_path):
+@pytest.mark.parametrize("recovery", RECOVERIES)
+def test_a_recovery_returns_a_replica_that_had_moved_to_the_volume_of_another(
+    lab_factory, playbook, tmp_path, recovery
+):
     with lab_factory(1, 1) as lab:
         site = Site(lab, playbook, tmp_path / "points")
         markers.create(lab.hosts["m1"], "db", "db", "--replicas=2")
@@ -120,11 +120,8 @@ def test_a_restore_returns_a_replica_that_had_moved_to_the_volume_of_another(lab
         markers.tasks(lab, 2)
         assert "has left its" in failure_of(site.run("backup_data", check_rc=False))
 
-        replace_all_hosts(lab, ["m1", "w1"])
-        lost = ("swarm_recovery_point=latest", "restore_move_address=true", "restore_lost_managers=m1")
-        run = site.run("restore", *lost, "restore_confirmed=true", check_rc=False)
+        run = recover_on_new_hosts(site, recovery)
         assert markers.identities(markers.tasks(lab, 2)) == before, run.stdout
-        assert run.rc == 0, run.stdout
         site.back_up()
 
 

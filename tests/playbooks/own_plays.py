@@ -61,7 +61,8 @@ def role_task(action: str, role: str, **keywords: Any) -> dict[str, Any]:
 def effect_of(site: Site, playbook: str | Path, options: Mapping[str, Any] | None = None, *arguments: str) -> Effect:
     log = site.world.folder / "calls"
     log.write_text("")
-    run = site.play(playbook, *arguments, **(options or {}))
+    # Calls depend on the order of the hosts: the manager that is unlocked first has to wait for the quorum.
+    run = site.play(playbook, "--forks=1", *arguments, **(options or {}))
     assert "PLAY RECAP" in run.output, run.output
     calls = []
     for host, module, given in map(json.loads, log.read_text().splitlines()):
@@ -79,7 +80,7 @@ def effect_of(site: Site, playbook: str | Path, options: Mapping[str, Any] | Non
 
 
 def _facts(value: Any, path: str = "") -> list[str]:
-    """All leaves, sorted, because hosts that act in parallel do so in any order."""
+    """All leaves, sorted."""
     if not isinstance(value, (dict, list)):
         return [without_numbers(f"{path}={value}")]
     items = value.items() if isinstance(value, dict) else enumerate(value)

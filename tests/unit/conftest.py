@@ -8,7 +8,6 @@ from __future__ import annotations
 import dataclasses
 import errno
 import gc
-import importlib
 import json
 import os
 import socket
@@ -32,6 +31,10 @@ try:
     from ansible.module_utils import _internal
 except ImportError:  # before ansible-core 2.18
     _internal = None
+if sys.version_info >= (3, 10):
+    from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import decoding
+else:  # the Python of a node, which cannot import the controller's code
+    decoding = None
 
 COLLECTIONS_PATH = str(Path(version.__file__).parents[5])
 
@@ -85,8 +88,7 @@ _REPORT = Host.report
 
 def check_readable(result: dict[str, Any], reported: list[Any]) -> None:
     """A planner must be able to parse the JSON of a successful module with the type that the module returned."""
-    if sys.version_info >= (3, 10) and not result.get("failed") and reported and dataclasses.is_dataclass(reported[-1]):
-        decoding = importlib.import_module("ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding")
+    if decoding and not result.get("failed") and reported and dataclasses.is_dataclass(reported[-1]):
         decoding.decode(type(reported[-1]), result)
 
 

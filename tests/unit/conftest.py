@@ -74,6 +74,12 @@ def importable_by_children(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYTHONPATH", COLLECTIONS_PATH, prepend=os.pathsep)
 
 
+@pytest.fixture
+def default_host_matching(monkeypatch: pytest.MonkeyPatch) -> None:
+    """By default, Ansible only warns about a pattern that matches no host. ansible-test makes it an error."""
+    monkeypatch.setattr("ansible.constants.HOST_PATTERN_MISMATCH", "warning")
+
+
 def masked(value: Any) -> Any:
     """Return a part of a result as the controller prints it."""
     if isinstance(value, dict):

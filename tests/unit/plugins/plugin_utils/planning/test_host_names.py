@@ -47,6 +47,7 @@ def test_patterns_are_those_of_a_play(pattern, expected):
 
 
 @pytest.mark.parametrize("unknown", ["x", "x*", "w1", "empty"])
+@pytest.mark.usefixtures("default_host_matching")
 def test_what_matches_no_host_stays_as_typed(unknown):
     assert host_names.expand(["m1", unknown], MANAGERS, GROUPS) == ["m1", unknown]
 

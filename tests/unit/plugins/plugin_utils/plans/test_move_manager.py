@@ -298,6 +298,7 @@ def test_managers_at_foreign_addresses_are_found() -> None:
     ]
 
 
+@pytest.mark.usefixtures("default_host_matching")
 def test_hosts_that_cannot_move_are_refused() -> None:
     with pytest.raises(Refused, match="no such host is in the group swarm_managers"):
         phases.plan(play(HEALTHY, hosts=["n7"]))

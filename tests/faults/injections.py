@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import time
 from collections.abc import Callable
@@ -330,13 +331,25 @@ class BackUpMeanwhile(Fault):
             scene = hit.scene
             return scene.runner.module(scene.lab, hit.host.name, "swarm_backup", directory=DIRECTORY, wait_timeout=20)
 
-        before = len(modules(hit.host))
+        earlier = self._sessions(hit.host)
         with meanwhile(back_up) as second:
-            wait_until(lambda: len(modules(hit.host)) > before, timeout=60, what="the second backup")
+            wait_until(lambda: self._sessions(hit.host) - earlier, timeout=60, what="the second backup")
+            still_running = self._sessions(hit.host) & earlier
             hit.release()  # the second one waits for it
             result = second()
         if result.get("failed") and not result.get("error"):
             raise AssertionError(f"the second backup failed without a reason: {result}")
+        if not still_running:
+            raise TooLate
+
+    @staticmethod
+    def _sessions(host: Host) -> set[int]:
+        """The session of each module. A module that starts a program is two processes for a moment."""
+        sessions = set()
+        for pid in modules(host):
+            with suppress(ProcessLookupError):
+                sessions.add(os.getsid(pid))
+        return sessions
 
 
 class GiveWrongKey(Fault):

@@ -40,7 +40,8 @@ def units_of_nodes() -> Outcome:
 
 
 def _unit_tests(name: str, environment: Path, *arguments: str) -> Outcome:
-    return _pytest(name, environment, "--dist=loadfile", *arguments, cwd=COPY, variables={})
+    """Use more processes than cores, because the tests with real restic spend much of their time waiting."""
+    return _pytest(name, environment, "--numprocesses=4", "--dist=loadfile", *arguments, cwd=COPY, variables={})
 
 
 def playbooks(core: str = "") -> Outcome:

@@ -30,6 +30,8 @@ _UPDATE_PAUSED = 2
 _READY = 384
 _RUNNING = 512
 _COMPLETE = 576
+#: A publish mode of a port.
+_HOST_MODE = 1
 #: The ID of our requests. Those of an engine contain its member ID and the time (manager/state/raft/raft.go, reqIDGen).
 _REQUEST_ID = 1
 _BASE36 = string.digits + string.ascii_lowercase
@@ -110,7 +112,7 @@ def create_task(
     """
     spec = service.part(3)
     timestamp = message((1, now))
-    log_driver = spec.part(2).part(6) or cluster.part(3).part(7).part(1)
+    log_drivers = [*spec.part(2).parts(6), *cluster.part(3).part(7).parts(1)]  # its own counts even if it is empty
     is_job = 12 in service.last
     desired = _READY if is_delayed else _RUNNING
     task = message(
@@ -122,13 +124,24 @@ def create_task(
         (8, spec.part(1).octets()),
         (9, message((1, timestamp), (3, b"created"))),
         (10, _COMPLETE if is_job else desired),
-        (12, message(*((1, endpoint.octets()) for endpoint in spec.parts(8)))),
+        (12, _endpoint(spec)),
     )
     if is_job:
         task += message((16, service.part(12).part(1).octets()))  # the current iteration
-    if log_driver:
-        task += message((13, log_driver.octets()))
+    if log_drivers:
+        task += message((13, log_drivers[0].octets()))
     return _entry(_CREATE, _TASK, task)
+
+
+def _endpoint(spec: Region) -> bytes:
+    """Build the endpoint of a new task from the spec of its service.
+
+    A starting allocator fills in the endpoint only for tasks with a network (manager/allocator/network.go, allocateTasks).
+    The others can have only ports in host mode, which need no allocation. The service's own endpoint may lag behind its spec.
+    """
+    fields = [(1, endpoint_spec.octets()) for endpoint_spec in spec.parts(8)]
+    fields += [(2, port.octets()) for port in spec.part(8).parts(2) if port.integer(5) == _HOST_MODE]
+    return message(*fields)
 
 
 def align_task(task: Region, service: Region) -> bytes:

@@ -16,6 +16,7 @@ from ..engine.host_storage import DataCopy
 from ..engine.storage import LocalData, is_named, is_system_path
 from .lineage import read_lineages
 from .restore_records import RestoreRecords
+from .shares import is_stalled, is_stalled_point, real_path
 
 #: How many entries of a directory are read.
 _SAMPLE = 100
@@ -57,11 +58,13 @@ def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
 
     The API's CreatedAt is a change time too (moby volume/local), so it moves when a lineage is recorded.
     """
+    if is_stalled(path):
+        return copy
     is_in_data_root = copy.kind == "volume" and (path.parent.name, path.name) == (copy.source, "_data")
     created = int(path.parent.stat().st_mtime) if is_in_data_root else 0
     if not records.has_data(path):
         return dataclasses.replace(copy, is_empty=True, created=created)
-    times = _change_times(path)
+    times = _change_times(real_path(path))
     return dataclasses.replace(copy, created=created, filled=min(times), written=max(times))
 
 
@@ -73,6 +76,6 @@ def _change_times(path: Path) -> list[int]:
     with os.scandir(path) as entries:
         for entry in itertools.islice(entries, _SAMPLE):
             with contextlib.suppress(FileNotFoundError):
-                if entry.name != "lost+found":
+                if entry.name != "lost+found" and not is_stalled_point(entry.path):
                     times.append(int(entry.stat(follow_symlinks=False).st_ctime))
     return times

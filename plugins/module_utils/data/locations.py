@@ -17,6 +17,7 @@ from ..engine.storage import LocalData, bound_path, leads_to_system_path, paths_
 from ..errors import Refused
 from ..workloads.workload import volumes_of
 from . import network
+from .shares import real_path
 
 if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker SDK
     from ..engine.client import Engine
@@ -62,17 +63,17 @@ class Location:
             return self.data == LocalData("volume", mount.get("Name") or "")
         if mount.get("Type") != "bind" or is_system_mount(mount, self.data_root):
             return False
-        return paths_overlap(os.path.realpath(mount["Source"]), str(self.path))
+        return paths_overlap(str(real_path(mount["Source"])), str(self.path))
 
 
 def is_system_mount(mount: Json, data_root: Path | None) -> bool:
     """Whether a container's bind mount shows the host or the engine, also by a link to the data root."""
-    return leads_to_system_path(mount["Source"], os.path.realpath(mount["Source"]), data_root)
+    return leads_to_system_path(mount["Source"], str(real_path(mount["Source"])), data_root)
 
 
-def content_path(volume: Json) -> Path:
-    """Where a local volume of the API has its content, without symbolic links."""
-    return Path(os.path.realpath(bound_path(volume.get("Options") or {}) or volume["Mountpoint"]))
+def content_path(volume: Json, *, wait: bool = False) -> Path:
+    """Where a local volume of the API has its content, without symbolic links. See real_path() for `wait`."""
+    return real_path(bound_path(volume.get("Options") or {}) or volume["Mountpoint"], wait=wait)
 
 
 def obstacle_of(volume: Json, shared: t.Container[str]) -> str:
@@ -118,7 +119,7 @@ class Volumes:
         if given.get("network"):
             return self._on_network(data)
         if is_path:
-            return Location(data, Path(os.path.realpath(data.source)), data_root=self.root)
+            return Location(data, real_path(data.source, wait=True), data_root=self.root)
         volume = self._find(data.source) or {
             "Name": data.source,
             "Driver": "local",
@@ -129,9 +130,8 @@ class Volumes:
         obstacle = obstacle_of(volume, ())
         if obstacle:
             raise Refused(f"use {data}", f"it is not a local volume ({obstacle})", "Use the tools of its storage")
-        return Location(
-            data, content_path(volume), volume.get("Options") or {}, volume.get("Labels") or {}, data_root=self.root
-        )
+        path = content_path(volume, wait=True)
+        return Location(data, path, volume.get("Options") or {}, volume.get("Labels") or {}, data_root=self.root)
 
     def _on_network(self, data: LocalData) -> Location:
         volume = self._find(data.source) if data.kind == "volume" else None
@@ -168,10 +168,10 @@ class Volumes:
                 continue
             for mount in _mounts_of(container, devices):
                 if mount.get("Type") == "volume" and mount.get("Name"):
-                    found.append((Path(os.path.realpath(self.directory(mount["Name"]))), container))
+                    found.append((real_path(self.directory(mount["Name"])), container))
                     found.append((network.MOUNT_POINTS / mount["Name"], container))
                 elif mount.get("Type") == "bind" and not is_system_mount(mount, self.root):
-                    found.append((Path(os.path.realpath(mount["Source"])), container))
+                    found.append((real_path(mount["Source"]), container))
         return found
 
     def create(self, name: str, *, labels: t.Mapping[str, str], options: t.Mapping[str, str] | None = None) -> Path:

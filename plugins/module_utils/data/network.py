@@ -21,6 +21,7 @@ from ..engine.storage import bound_path, is_network_file_system, remote_of_path
 from ..errors import CopyFailed
 from ..host import mounts as mount_table
 from ..host import private_mounts
+from .shares import real_path
 
 #: Has an empty directory for each network volume that a module has mounted for itself.
 MOUNT_POINTS = Path("/run/quorate-swarm-network")
@@ -53,7 +54,7 @@ def remotes(volumes: t.Iterable[Json]) -> dict[str, str]:
         if is_mounted_by_engine(volume):
             found[name] = _remote(options["type"], options.get("device") or "", name, _address(options))
         elif volume["Driver"] == "local" and bound_path(options):
-            found[name] = remote_of_path(os.path.realpath(bound_path(options)), found)
+            found[name] = remote_of_path(str(real_path(bound_path(options))), found)
     return {name: remote for name, remote in found.items() if remote}
 
 

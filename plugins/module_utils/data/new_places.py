@@ -21,6 +21,7 @@ from ..host.disk import sync_directory
 from ..host.mounts import is_within
 from . import trees
 from .locations import OWN_VOLUME, Volumes
+from .shares import real_path
 from .staging import unused_path
 from .workspace import Workspace
 
@@ -31,14 +32,14 @@ class NewEntry:
     """A file or a tree in a directory of this host. Raises Refused if that directory is part of live data."""
 
     def __init__(self, directory: str, name: str, live_paths: t.Iterable[str]) -> None:
-        self._directory = Path(os.path.realpath(directory))
+        self._directory = real_path(directory, wait=True)
         self._name = name
         self._attempted = f"restore files into {directory}"
         upwards = (self._directory, *self._directory.parents)
         self.disk = next(path for path in upwards if path.exists())
         if not self.disk.is_dir():
             raise Refused(self._attempted, f"{self.disk} is not a directory", "Choose another directory")
-        live = [Path(os.path.realpath(path)) for path in live_paths]
+        live = [real_path(path) for path in live_paths]
         live += [path for path in upwards if path.name == "volumes" and (path / "metadata.db").exists()]  # an engine's
         for path in live:
             if is_within(self._directory, path):

@@ -6,20 +6,20 @@
 from __future__ import annotations
 
 import itertools
-import os
 import re
 import stat
-from pathlib import Path
 
 from ..host import mounts as mount_table
 from ..listing import size_text
 from .network import is_on_network
+from .shares import real_path
 from .trees import entry_sizes
 
 MOST_BYTES = 10_000_000
 MOST_ENTRIES = 1000
 MISSING = "it does not exist"
 OF_SYSTEM = "it belongs to the operating system"
+SPANS_FILE_SYSTEMS = "it contains another file system"
 #: What monitors read besides the system paths of engine/storage.py. Unlike those, a user can select it by name.
 _OF_SYSTEM = re.compile(
     r"/usr|/var|/var/lib|/(boot|lib|lib64|usr/lib|usr/lib64|var/lib/docker)(/.*)?"
@@ -33,13 +33,13 @@ def is_of_system(source: str) -> bool:
 
 def why_unfit(source: str) -> str:
     """Why a path is backed up only by name, as a clause; empty if it needs none. Network storage may hang, and is not read."""
-    path = Path(os.path.realpath(source))
+    path = real_path(source)
     if is_of_system(source):
         return OF_SYSTEM
     if is_on_network(path):
         return "it is on a network file system"
     if any(path in point.parents for point in mount_table.mount_points()):
-        return "it contains another file system"
+        return SPANS_FILE_SYSTEMS
     try:
         status = path.stat()
         if not (stat.S_ISDIR(status.st_mode) or stat.S_ISREG(status.st_mode)):

@@ -17,6 +17,7 @@ from ..errors import CopyFailed
 from ..host import mounts as mount_table
 from ..host.disk import require_reserve
 from .programs import run_program, start_program, stream_program
+from .shares import is_stalled, is_stalled_point
 
 #: Begins the names of our own entries in a directory that is a mount point.
 OWN_PREFIX = ".quorate-swarm-"
@@ -39,8 +40,10 @@ def has_content(path: Path, holes: t.Container[Path] = ()) -> bool:
     """Whether a path is a file with bytes, or a tree with a regular file outside `holes`.
 
     Provisioning creates empty files, directories and links on a fresh host, so these are no sign of surviving data. Nor is
-    what a restore has set aside. A directory that cannot be read counts as content.
+    what a restore has set aside. A directory that cannot be read counts as content, and so does a stalled share.
     """
+    if is_stalled(path):
+        return True
     if not os.path.isdir(path):
         return os.path.isfile(path) and path.stat().st_size > 0
     pending = [path]
@@ -50,7 +53,7 @@ def has_content(path: Path, holes: t.Container[Path] = ()) -> bool:
                 for entry in entries:
                     if not _is_data(entry.name) or is_set_aside(entry.name) or Path(entry.path) in holes:
                         continue
-                    if entry.is_file(follow_symlinks=False):
+                    if is_stalled_point(entry.path) or entry.is_file(follow_symlinks=False):
                         return True
                     if entry.is_dir(follow_symlinks=False):
                         pending.append(Path(entry.path))

@@ -14,6 +14,7 @@ from ...data.leftover import Leftover
 from ...data.lineage import read_lineages
 from ...data.locations import Location, Volumes
 from ...data.restore_records import RestoreRecords
+from ...data.shares import is_stalled
 from ...data.undo_record import UndoRecord
 from ...data.volume_guard import guard_of
 from ...data.workspace import remove_leftovers
@@ -118,7 +119,10 @@ CANCEL_STEPS: dict[str, t.Callable[[Host], DataRestoreResult]] = {
 def _search(host: Host, volumes: Volumes) -> list[Leftover]:
     """The workspaces of all volumes, of the given and the backed-up paths, and of the mounts inside these."""
     locations = {volume.data: volume for volume in volumes.locate_all()}
-    recorded = ({"kind": record.kind, "source": record.source} for record in read_lineages(volumes.root))
+    recorded = []
+    for record in read_lineages(volumes.root):
+        if record.kind == "volume" or not is_stalled(record.source):
+            recorded.append({"kind": record.kind, "source": record.source})
     for data in (*host.params["data"], *recorded):
         if LocalData(data["kind"], data["source"]) not in locations:
             with contextlib.suppress(Refused):  # no restore can have used it either
@@ -129,6 +133,7 @@ def _search(host: Host, volumes: Volumes) -> list[Leftover]:
         if not paths.isdisjoint(path.parents):
             mount = LocalData("bind mount", str(path))
             locations.setdefault(mount, Location(mount, path))
+    locations = {data: location for data, location in locations.items() if not is_stalled(location.path)}
     locations.update(network_restores.unfinished(volumes))
     leftovers = (Leftover(volumes, locations[data]) for data in sorted(locations))
     return [

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ...data.locations import ANONYMOUS, is_started, is_system_mount, name_of, service_of
 from ...data.optional_paths import why_unfit
+from ...data.shares import is_stalled
 from ...data.trees import entry_sizes
 from ...encoding import Json
 from ...results.data_info import AnonymousMount, ContainerMount, StandaloneContainer, VolumeInfo
@@ -65,7 +66,7 @@ def postgresql_volumes(volumes: t.Iterable[VolumeInfo]) -> t.Iterator[str]:
     """The volumes in use that have a PostgreSQL cluster in one of the usual places."""
     places = ("", "data", "pgdata", "[1-9][0-9]/docker")
     for volume in volumes:
-        if not volume.path or not volume.containers:
+        if not volume.path or not volume.containers or is_stalled(volume.path):
             continue
         if any(glob.glob(os.path.join(glob.escape(volume.path), place, "PG_VERSION")) for place in places):
             yield volume.name

@@ -15,9 +15,10 @@ from pathlib import Path
 
 from ...data.image_store import has_containerd_store, source_repositories
 from ...data.lineage import read_lineages
-from ...data.locations import OWN_VOLUME, is_started, is_system_mount, name_of, obstacle_of, service_of
+from ...data.locations import OWN_VOLUME, content_path, is_started, is_system_mount, name_of, obstacle_of, service_of
 from ...data.lock import holder
 from ...data.network import remotes
+from ...data.shares import is_stalled, real_path
 from ...encoding import Json
 from ...engine.activity import activity_of, has_started, is_presumed_one_shot, runs_to_completion
 from ...engine.client import Engine
@@ -26,7 +27,7 @@ from ...engine.model import Task
 from ...engine.placement import REPLACED
 from ...engine.purpose import is_declared_job
 from ...engine.running_tasks import by_service, has_just_crashed
-from ...engine.storage import BACKUP, bound_path
+from ...engine.storage import BACKUP
 from ...engine.stray_labels import stray_labels
 from ...results.data_info import DataInfo, ImageInfo, Replica, Revision, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
@@ -43,14 +44,17 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
     names = {volume.name for volume in volumes}
     lineages = []
     for record in recorded:
-        exists = record.source in names if record.kind == "volume" else os.path.exists(record.source)
+        if record.kind == "volume":
+            exists = record.source in names
+        else:
+            exists = is_stalled(record.source) or os.path.exists(record.source)
         if exists:
             lineages.append(record)
     bound: set[str] = set()
     for container in containers:
         bound.update(mount["Source"] for mount in container.get("Mounts") or () if mount["Type"] == "bind")
     recorded_paths = [record.source for record in lineages if record.kind != "volume"]
-    real_paths = {path: os.path.realpath(path) for path in bound.union(recorded_paths)}
+    real_paths = {path: str(real_path(path)) for path in bound.union(recorded_paths)}
     return DataInfo(
         volumes=volumes,
         images=_images(engine, containers, source_repositories(info)),
@@ -88,7 +92,7 @@ def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable
         if purpose and not (purpose in ("restored", "set-aside") and volume["Name"] in adopted):
             continue
         obstacle = obstacle_of(volume, shared)
-        path = "" if obstacle else os.path.realpath(bound_path(volume.get("Options") or {}) or volume["Mountpoint"])
+        path = "" if obstacle else str(content_path(volume))
         found.append(VolumeInfo(volume["Name"], obstacle, sorted(users[volume["Name"]]), path))
     return found
 
@@ -102,7 +106,7 @@ def _standalone_writers(containers: t.Iterable[Json], root: Path) -> t.Iterator[
             if mount["Type"] == "volume":
                 yield StandaloneWriter(name_of(container), mount["Name"], "")
             elif mount["Type"] == "bind" and not is_system_mount(mount, root):
-                yield StandaloneWriter(name_of(container), "", os.path.realpath(mount["Source"]))
+                yield StandaloneWriter(name_of(container), "", str(real_path(mount["Source"])))
 
 
 def _images(engine: Engine, containers: t.Iterable[Json], sources: t.Mapping[str, list[str]]) -> list[ImageInfo]:

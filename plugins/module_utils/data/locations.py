@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import os
+import re
 import time
 import typing as t
 from pathlib import Path
@@ -15,8 +16,9 @@ from pathlib import Path
 from ..encoding import Json
 from ..engine.storage import LocalData, bound_path, leads_to_system_path, paths_overlap
 from ..errors import Refused
+from ..host.disk import sync_directory
 from ..workloads.workload import volumes_of
-from . import network
+from . import network, trees
 from .shares import real_path
 
 if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker SDK
@@ -25,6 +27,7 @@ if t.TYPE_CHECKING:  # planners import this file, and need not load the Docker S
 #: Label of the volumes that this collection creates: `scratch` for temporary ones, `set-aside` for replaced data,
 #: `restored` for those of restore_files.
 OWN_VOLUME = "quorate.swarm.volume"
+_SCRATCH_NAME = re.compile(r"quorate-swarm-(backup|restore|verify|extract|arrival|departure)-[0-9a-f]{12}")
 ANONYMOUS = "anonymous volume"
 #: The suboptions that name data in the options of a module.
 DATA_OPTIONS: dict[str, t.Any] = {
@@ -74,6 +77,16 @@ def is_system_mount(mount: Json, data_root: Path | None) -> bool:
 def content_path(volume: Json, *, wait: bool = False) -> Path:
     """Where a local volume of the API has its content, without symbolic links. See real_path() for `wait`."""
     return real_path(bound_path(volume.get("Options") or {}) or volume["Mountpoint"], wait=wait)
+
+
+def own_purpose(volume: Json) -> str:
+    """Return the value of OWN_VOLUME for a volume of the API; empty if this collection has not created it.
+
+    A scratch volume is also known by its name, because the engine drops the labels when a forced removal fails.
+    """
+    if _SCRATCH_NAME.fullmatch(volume["Name"]):
+        return "scratch"
+    return str((volume.get("Labels") or {}).get(OWN_VOLUME, ""))
 
 
 def obstacle_of(volume: Json, shared: t.Container[str]) -> str:
@@ -147,7 +160,7 @@ class Volumes:
         """Locate the engine's local volumes, except the temporary volumes of this collection."""
         locations = []
         for volume in volumes_of(self._engine):
-            if obstacle_of(volume, ()) or OWN_VOLUME in (volume.get("Labels") or {}):
+            if obstacle_of(volume, ()) or own_purpose(volume):
                 continue
             data = LocalData("volume", volume["Name"])
             locations.append(Location(data, content_path(volume), volume.get("Options") or {}, data_root=self.root))
@@ -180,17 +193,42 @@ class Volumes:
         made = self._engine.call("POST", "/volumes/create", attempted=f"create volume {name}", body=body)
         return Path(made["Mountpoint"])
 
+    def provide(self, location: Location) -> None:
+        """Create the volume of a location if it is missing, or its directory if that was deleted.
+
+        The engine lists a volume without a directory until its next start, and does not create the directory again.
+        """
+        name = location.data.source
+        if not self.exists(name):
+            self.create(name, labels=location.labels, options=location.options)
+        directory = self.directory(name).parent
+        if location.is_in_data_root and not os.path.lexists(directory):
+            directory.mkdir()
+            directory.chmod(0o701)  # as the engine sets it
+            sync_directory(directory.parent)
+
     def remove(self, name: str) -> None:
         """Remove a volume with its content, if it exists."""
+        if (self.root / "volumes").is_symlink():
+            self._remove_unused_content(name)
         params = {"force": "true"}
         self._engine.call("DELETE", f"/volumes/{name}", attempted=f"remove volume {name}", params=params, timeout=3600)
 
+    def _remove_unused_content(self, name: str) -> None:
+        """Delete the content of a volume, unless it is mounted or a container refers to it.
+
+        The engine refuses to delete content whose real path is outside its data root, but removes a volume that has none.
+        """
+        for container in self._engine.containers():
+            if any(mount.get("Name") == name for mount in container.get("Mounts") or ()):
+                return
+        directory = self.directory(name)
+        if not trees.is_mount_point(directory.resolve()):
+            trees.remove_tree(directory)
+
     def scratch_names(self) -> list[str]:
         """The temporary volumes of this collection."""
-        own = (
-            volume for volume in volumes_of(self._engine) if (volume.get("Labels") or {}).get(OWN_VOLUME) == "scratch"
-        )
-        return [volume["Name"] for volume in own]
+        return [volume["Name"] for volume in volumes_of(self._engine) if own_purpose(volume) == "scratch"]
 
 
 def containers_using(engine: Engine, locations: t.Iterable[Location], *, writers: bool = False) -> list[Json]:

@@ -176,8 +176,8 @@ class Staging:
             record = lineage_file(self._volumes, location)
             replace_file(self.workspace.path / LINEAGE, record.read_bytes() if record.exists() else b"")
             replace_file(self.workspace.path / ASIDE, os.fsencode(self._aside_name() if self.has_content else ""))
-        if location.data.kind == "volume" and not self._volumes.exists(location.data.source):
-            self._volumes.create(location.data.source, labels=location.labels, options=location.options)
+        if location.data.kind == "volume":
+            self._volumes.provide(location)
         if self._is_mount_point or self.holes:
             self._move_entries()
         else:

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ...data.image_store import has_containerd_store, source_repositories
 from ...data.lineage import read_lineages
-from ...data.locations import OWN_VOLUME, content_path, is_started, is_system_mount, name_of, obstacle_of, service_of
+from ...data.locations import content_path, is_started, is_system_mount, name_of, obstacle_of, own_purpose, service_of
 from ...data.lock import holder
 from ...data.network import remotes
 from ...data.shares import is_stalled, real_path
@@ -88,7 +88,7 @@ def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable
             users[mount.get("Name")].append(name_of(container))
     found = []
     for volume in sorted(volumes_of(engine), key=lambda volume: volume["Name"]):
-        purpose = (volume.get("Labels") or {}).get(OWN_VOLUME)
+        purpose = own_purpose(volume)
         if purpose and not (purpose in ("restored", "set-aside") and volume["Name"] in adopted):
             continue
         obstacle = obstacle_of(volume, shared)

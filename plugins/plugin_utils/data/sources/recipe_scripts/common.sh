@@ -11,6 +11,10 @@ newline='
 '
 IFS=$newline
 
+# mariadb-backup opens every table, and does not raise its soft limit, which is 1024 since Engine 29.
+# shellcheck disable=SC3045
+ulimit -n "$(ulimit -Hn)" 2>/dev/null || true
+
 fail() {
     printf '%s\n' "$1" >&2
     exit 1

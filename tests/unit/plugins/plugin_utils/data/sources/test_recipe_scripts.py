@@ -325,3 +325,7 @@ def test_the_limited_sqlite_check_finds_damage(dash, table):
         file.seek((pages[table] - 1) * 4096)
         file.write(b"U" * 4096)
     assert "is damaged" in dash.error(SQLITE.script("check"))
+
+
+def test_a_recipe_may_open_as_many_files_as_the_hard_limit_allows(container):
+    assert container.output(f"ulimit -n 900; ulimit -Sn 100\n{assemble()}\nulimit -Sn") == b"900\n"

@@ -30,7 +30,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     ApplicationsPlan,
     add_application_check,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_data import LateData, first_services
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_data import (
+    LateData,
+    first_services,
+    needed_registries,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_deployments import (
     DeploymentsPlan,
     plan_deployments,
@@ -290,11 +294,13 @@ def plan(play: Play) -> RestorePlan:
         description.add_completion(restore, restoration.host, previewed_changes(play))
     restore.check_point = restore.tidy and bool(restoration.options.at)
     first = play.required("begin", RestoreRequest).first
+    chosen = chosen_point(play)
+    registries = needed_registries(chosen.point) if chosen else set()
     _add_data(
         restore,
         play,
         comparison.data,
-        LateData.of(play, comparison.data.hosts, restoration.host, guarded_mounts, first),
+        LateData.of(play, comparison.data.hosts, restoration.host, guarded_mounts, first, registries),
     )
     return restore
 

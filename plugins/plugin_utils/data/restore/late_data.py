@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import ArrivalResult, DataRestoreResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_outlook import image_outlook
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_deployments import DeploymentsPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
     HostReports,
@@ -39,6 +40,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 
 #: Bytes of each host for which the swarm waits. Releasing a service later takes longer than their download.
 SMALL = 64_000_000
+_HAS_IMAGES = "other services pull their images from that registry"
+_CANNOT_WAIT = (
+    "not all its users can be made to wait for it, such as a job, a global or stopped service, or one that mounts it "
+    "under another name"
+)
 _DEPLOYMENTS = (
     "Do not deploy until the restore has ended. No task can start on a volume that awaits its data, but a deployed one may "
     "start on another node or on an empty bind mount. After the downloads, the restore will start such a service again on "
@@ -74,10 +80,12 @@ class LateData:
         manager: str,
         guarded_mounts: t.Mapping[str, bool] | None,
         first: t.Sequence[str],
+        registries: t.Collection[str] = (),
     ) -> LateData:
         """Decide which data is deferred.
 
         Without `guarded_mounts` the swarm is back already, and the decisions of the run that restored it hold.
+        The data of the services in `registries` is not deferred: other tasks would use up their restart attempts.
         """
         late = cls()
         for host, steps in hosts.items():
@@ -91,6 +99,8 @@ class LateData:
             elif guarded_mounts and play.infos[host].state == "inactive":
                 may_wait = []
                 for snapshot in wanted:
+                    if _users(snapshot, steps).intersection(registries):
+                        continue
                     if all(_may_wait(data, steps, guarded_mounts) for data in snapshot.data):
                         may_wait.append(snapshot)
             else:  # no mount is guarded, or the node has survived and so counts as having its data
@@ -103,10 +113,8 @@ class LateData:
             for snapshot in wanted:
                 if snapshot in may_wait or _size([snapshot]) <= SMALL:
                     continue
-                late.lines.append(
-                    f"{host}: {_label([snapshot])} comes first, because not all its users can be made to wait for it, "
-                    "such as a job, a global or stopped service, or one that mounts it under another name"
-                )
+                reason = _HAS_IMAGES if _users(snapshot, steps).intersection(registries) else _CANNOT_WAIT
+                late.lines.append(f"{host}: {_label([snapshot])} comes first, because {reason}")
         if late.steps:
             late.lines.append(_DEPLOYMENTS)
         return late
@@ -157,6 +165,15 @@ def _has_only(snapshot: SnapshotStep, sources: t.Container[str]) -> bool:
     return all(data.source in sources for data in snapshot.data)
 
 
+def _users(snapshot: SnapshotStep, steps: HostSteps) -> set[str]:
+    return {service for data in snapshot.data for service in steps.users[_name(data)]}
+
+
+def needed_registries(point: Point) -> set[str]:
+    """The services of the swarm from which others must pull an image that the point lacks."""
+    return {image_outlook(point, name).provider for name in point.image_origins} - {""}
+
+
 def first_services(given: t.Iterable[str], point: Point) -> list[str]:
     """The names that restore_first means, in its order. Raises Refused."""
     names = []
@@ -202,8 +219,7 @@ def _late_batches(
     """Order the deferred data by service: the named services first, then by ascending size, and unused data last."""
     by_service: dict[str, list[SnapshotStep]] = {}
     for snapshot in snapshots:
-        users = {service for data in snapshot.data for service in steps.users[_name(data)]}
-        for user in users or {""}:
+        for user in _users(snapshot, steps) or {""}:
             by_service.setdefault(user, []).append(snapshot)
     by_size = sorted(by_service, key=lambda name: (not name, _size(by_service[name]), name))
     taken: dict[str, SnapshotStep] = {}

@@ -31,7 +31,7 @@ def play_with(result, state="inactive"):
     )
 
 
-def planned(megabytes, mounts, first=(), state="inactive", **checked):
+def planned(megabytes, mounts, first=(), state="inactive", registries=(), **checked):
     """Each source belongs to the service that its first letter names."""
     steps = HostSteps()
     for source, size in megabytes.items():
@@ -39,7 +39,7 @@ def planned(megabytes, mounts, first=(), state="inactive", **checked):
         steps.snapshots.append(SnapshotStep(source, "data", [data]))
         steps.users[f"{data.kind} {source}"] = [source[0]]
     play = play_with({"data": [entry(each, **checked) for each in megabytes]}, state)
-    return LateData.of(play, {"w1": steps}, "m1", mounts, first)
+    return LateData.of(play, {"w1": steps}, "m1", mounts, first, registries)
 
 
 @pytest.mark.parametrize(
@@ -69,6 +69,12 @@ def test_a_release_follows_the_data_of_each_service(first, order):
 def test_only_data_that_no_task_can_reach_may_wait(source, mounts, waits):
     late = planned({source: 1000}, mounts)
     assert bool(late.postponed) is waits and ("will not wait" if waits else "comes first") in late.lines[0]
+
+
+def test_the_swarm_waits_for_the_data_of_a_registry_that_its_services_need():
+    late = planned({"a": 100, "r": 1000}, {"a": True, "r": True}, registries={"r"})
+    assert late.postponed == {"w1": ["a"]}
+    assert "comes first, because other services pull" in late.lines[1]
 
 
 def test_a_surviving_node_gets_its_data_first_and_a_rerun_keeps_the_decision():

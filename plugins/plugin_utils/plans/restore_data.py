@@ -29,7 +29,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage, point_id
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import (
+    changed_services,
+    point_lines,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import (
     CopyChoice,
     optional_copies_of,
@@ -191,7 +194,9 @@ def plan(play: Play) -> RestoreDataPlan:
     """Decide which host gets which data, and which services stop for it."""
     swarm = SwarmData(play, recreation.only_swarm(play, ATTEMPTED))
     chosen = play.required("point", ChosenPoint)
-    revisions = {name: service.facts.revision for name, service in swarm.services.items()}
+    recorded = chosen.point
+    deployed = {name: service.facts for name, service in swarm.services.items()}
+    revisions = {name: service.revision for name, service in deployed.items()}
     chosen = dataclasses.replace(chosen, point=dataclasses.replace(chosen.point, revisions=revisions))
     point = chosen.point
     options = play.options_for(RestoreDataOptions)
@@ -236,6 +241,7 @@ def plan(play: Play) -> RestoreDataPlan:
         paths = ",".join(sorted({copy.source for copy in optional_copies_of(requested, point)}))
         raise Refused(ATTEMPTED, cause, f"To replace them, use -e restore_data={shlex.quote(paths)}")
     lines = [] if undo else point_lines(play, chosen, [target.copy for target in targets])
+    reminders += [] if undo else changed_services(recorded, (target.copy for target in targets), deployed)
     reminders += live.scaled_down_lines()
     reminders += abandoned_undos((service.spec for service in stopped.values()), undo)
     if not undo and any(kept_points([service], play.shared.swarm_recovery_point) for service in stopped.values()):
@@ -291,9 +297,9 @@ def _images_for(
 def _moved_tags(
     swarm: SwarmData, point: Point, targets: t.Iterable[RestoreTarget], names: t.Iterable[str]
 ) -> list[MovedTag]:
-    dumped = {restoring.dumping_service(point, target.copy) for target in targets}
+    with_data = {use.service for target in targets for use in target.copy.uses if not use.read_only}
     tags = MovedTags(swarm, point)
-    return [moved for name in sorted(names) for moved in tags.find(name, gets_dump=name in dumped)]
+    return [moved for name in sorted(names) for moved in tags.find(name, gets_data=name in with_data)]
 
 
 def _without_network(copies: t.Sequence[Copy]) -> list[Copy]:

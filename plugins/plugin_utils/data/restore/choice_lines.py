@@ -13,6 +13,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_text, moment
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Revision, ServiceDataInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import copied_together
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, Review, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import format_points
@@ -93,10 +94,36 @@ def older_data(point: Point, copy: Copy) -> dict[str, str]:
     for name in sorted({use.service for use in copy.uses}) if "" < copy.point < point.id else ():
         change = "It is not known whether its spec or secrets changed since"
         if (then := copy.revisions.get(name)) and (now := point.revisions.get(name)):
-            parts = " and ".join(part for part in ("spec", "secrets") if getattr(then, part) != getattr(now, part))
+            parts = _changed_parts(then, now)
             change = f"Its {parts} changed since" if parts else "Its spec and secrets are the same as then"
         sentences[name] = f"service {name} gets older data, of {copy.point}. {change}"
     return sentences
+
+
+def changed_services(point: Point, copies: t.Iterable[Copy], live: t.Mapping[str, ServiceDataInfo]) -> list[str]:
+    """A warning for each service in `live` that has changed since one of these copies of its data was made."""
+    warnings = {}
+    for copy in copies:
+        for name in sorted({use.service for use in copy.uses}.intersection(live)):
+            if change := _change_since(point, copy, name, live[name]):
+                warnings[name] = warning(
+                    f"service {name} has changed since its data was copied: {change}. To undo an upgrade, deploy the "
+                    "former version before you restore the data, or the new one may migrate it again"
+                )
+    return list(warnings.values())
+
+
+def _change_since(point: Point, copy: Copy, name: str, service: ServiceDataInfo) -> str:
+    """How a service differs from that of a copy, as a clause. Of another point, only the revision is known."""
+    if not copy.point and point.services[name].image != service.image:
+        return f"its image was {point.services[name].image}, and is now {service.image}"
+    then = (copy.revisions if copy.point else point.revisions).get(name)
+    parts = _changed_parts(then, service.revision) if then else ""
+    return f"it differs in its {parts}" if parts else ""
+
+
+def _changed_parts(then: Revision, now: Revision) -> str:
+    return " and ".join(part for part in ("spec", "secrets") if getattr(then, part) != getattr(now, part))
 
 
 def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.Iterator[str]:

@@ -62,10 +62,10 @@ class MovedTags:
             if not copy.is_retired and (image := saved_image(point, name, copy)):
                 self._dump_images.setdefault(name, []).append(image)
 
-    def find(self, name: str, *, gets_dump: bool = False) -> t.Iterator[MovedTag]:
-        """The changes on the nodes of a service that is failing, or whose dump is restored. Others are mere updates."""
+    def find(self, name: str, *, gets_data: bool = False) -> t.Iterator[MovedTag]:
+        """The changes on the nodes of a service that is failing, or whose data is restored. Others are mere updates."""
         service = self._swarm.services.get(name)
-        if service is None or not (gets_dump or _is_failing(service)):
+        if service is None or not (gets_data or _is_failing(service)):
             return
         reference = ImageReference.parse(service.facts.image)
         recorded = self._recorded_ids(service)

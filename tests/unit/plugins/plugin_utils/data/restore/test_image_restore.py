@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
@@ -103,3 +105,31 @@ def test_the_way_back_is_given_if_a_service_fails_after_its_tag_has_moved(state,
     assert ("quorate-swarm-restored:1" in plan.steps["w1"].images[0].tags) is is_named
     finding = Finding("service_below_replicas", "error", "0 of 1", "web", remedy="Read its log")
     assert (command in with_moved_tag(finding, MovedTags(swarm_of(play), point_of(images=[IMAGE]))).remedy) is is_named
+
+
+@pytest.mark.parametrize(
+    ("change", "words"),
+    [
+        ({}, ""),
+        ({"Image": "web:2"}, "its image was web, and is now web:2"),
+        ({"Env": ["SCHEMA=2"]}, "differs in its spec"),
+        ({"Secrets": [{"SecretID": "new"}]}, "differs in its secrets"),
+    ],
+)
+def test_plan_and_report_name_a_service_that_has_changed_since_its_copy(change, words):
+    web = app("web", "pages")
+    revision = swarm_of(data_play(web)).services["web"].facts.revision
+    point = dataclasses.replace(point_of(PAGES), revisions={"web": revision})
+    web.service["Spec"]["TaskTemplate"]["ContainerSpec"].update(change)
+    web.service["Spec"]["Labels"]["deployed"] = "again"
+    results = {"point": {"m1": encode(ChosenPoint(point, []))}, "staged": {}}
+    plan = restore_data.plan(data_play(web, task_results=results, restore_data=["service/web"]))
+    for lines in (plan.description, plan.reminders):
+        assert [words in line for line in lines if "has changed since" in line] == [True] * bool(words)
+
+
+@pytest.mark.parametrize(("running", "is_named"), [("sha256:1", False), ("sha256:2", True)])
+def test_an_upgrade_under_the_same_tag_is_named_when_files_are_restored(running, is_named):
+    images = {"w1": [ImageInfo(running, ["web:latest"], ["id-web"])]}
+    plan = restore_data.plan(play_of(app("web", "pages"), PAGES, wanted="service/web", images=images))
+    assert ("has changed on w1" in plan.description[0]) is is_named

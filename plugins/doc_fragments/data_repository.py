@@ -151,4 +151,21 @@ options:
         version_added: 1.3.0
       allocated: {description: Bytes that it took in the image store., type: int, default: 0, version_added: 1.3.0}
       optional: {description: Continue without it if it cannot be loaded., type: bool, default: false, version_added: 1.3.0}
+      architecture:
+        description:
+          - The architecture of the engine that saved it, such as C(arm64). An engine of another one loads a variant instead, or pulls the image by its digest.
+          - If it is empty, a restore tries that pull before it loads the image.
+        type: str
+        default: ""
+        version_added: 1.4.0
+      variants:
+        description: The same image, as saved for other architectures.
+        type: list
+        elements: dict
+        default: []
+        version_added: 1.4.0
+        suboptions:
+          architecture: {description: The architecture of the engine that saved it., type: str, required: true}
+          snapshot: {description: The full ID of its snapshot., type: str, required: true}
+          size: {description: Bytes in the snapshot., type: int, default: 0}
 """

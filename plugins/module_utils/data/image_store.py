@@ -97,14 +97,19 @@ def _open_files(address: str) -> list[str]:
     return files
 
 
-def pull_problem(engine: Engine, name: str) -> str:
-    """Why this host could not pull an image that it lacks, as a clause; empty if it could. Changes nothing."""
+def pull_problem(engine: Engine, name: str, architecture: str = "") -> str:
+    """Why this host could not pull an image that it lacks, as a clause; empty if it could. Changes nothing.
+
+    With `architecture`, the registry must offer that one. An engine pulls a single-platform image of any architecture.
+    """
     if ImageReference.parse(name).id:
         return f"this host lacks image {name}, and an image cannot be pulled by its ID"
     try:
-        engine.distribution(name)
+        platforms = engine.distribution(name).get("Platforms") or ()
     except Unsettled:
         return f"this host lacks image {name}, and its registry did not answer in time"
     except SwarmError as error:
         return f"this host lacks image {name}, and cannot pull it ({error.cause})"
+    if architecture and all(platform.get("architecture") != architecture for platform in platforms):
+        return f"the registry does not have {name} for {architecture}"
     return ""

@@ -23,6 +23,7 @@ class EngineSetup:
     plugins: dict[str, str] = dataclasses.field(default_factory=dict)  #: the image of each enabled plugin, by its name
     open_files: Limit | None = None  #: of a container that sets no limit; None if unknown
     settings: dict[str, t.Any] | None = None  #: see host/public_settings.py; None if unknown
+    architecture: str = ""  #: for which it pulls images, such as `arm64`; empty before release 1.4.0
 
 
 @dataclasses.dataclass(frozen=True)

@@ -99,12 +99,24 @@ def engine_warnings(changes: t.Iterable[EngineChange], uses: t.Mapping[str, Engi
 
 
 def _differences(change: EngineChange) -> t.Iterator[_EngineDifference]:
-    found = [_api_version(change), _ulimits(change)]
+    found = [_architecture(change), _api_version(change), _ulimits(change)]
     found += [_plugin(name, image) for name, image in change.old.plugins.items() if name not in change.new.plugins]
     if change.old.settings and change.new.settings is not None:
         found += [_default(name, change.old.settings, change.new.settings) for name in _DEFAULTS]
         found += [_entries(name, change.old.settings, change.new.settings) for name in _NEEDS_ENTRY]
     return filter(None, found)
+
+
+def _architecture(change: EngineChange) -> _EngineDifference | None:
+    old = change.old.architecture
+    new = change.new.architecture
+    if not old or not new or old == new:
+        return None
+    return _EngineDifference(
+        f"the architecture changes from {old} to {new}, so the images that were saved for {old} cannot be used",
+        f"Check that their images exist for {new} and that their data is portable, or use a host with {old}",
+        lambda use: True,
+    )
 
 
 def _api_version(change: EngineChange) -> _EngineDifference | None:

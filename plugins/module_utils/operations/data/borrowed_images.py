@@ -36,10 +36,14 @@ class BorrowedImages:
         image = self._downloader.saved.get(name)
         if image and not image["optional"]:
             if not self._downloader.present_id(image):
-                self._load(image)
+                fetch = self._pull_instead if self._downloader.is_foreign(image) else self._load
+                fetch(image)
             return
         name = self._downloader.local_name(name)
         if self._docker.image_id(name):
+            return
+        if image and self._downloader.is_foreign(image):
+            self._pull_instead(image)
             return
         if image:
             with contextlib.suppress(Refused):
@@ -57,6 +61,16 @@ class BorrowedImages:
             with contextlib.suppress(CopyFailed):  # it never arrived, or a container uses it by now
                 self._docker.remove_image(name)
         self._workspace.remove()
+
+    def _pull_instead(self, image: Json) -> None:
+        """Pull an image that was saved only for other architectures. Raises Refused."""
+        name = self._downloader.pullable_name(image)
+        if not self._docker.image_id(name):
+            self._note(name)
+        try:
+            self._downloader.pull_instead(image, name)
+        except CopyFailed as error:
+            raise Refused(error.attempted, error.cause, error.remedy) from error
 
     def _load(self, image: Json) -> None:
         """Load a saved image. Raises Refused.

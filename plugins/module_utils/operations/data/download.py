@@ -67,6 +67,17 @@ _IMAGE: dict[str, t.Any] = {
     "digests": {"type": "list", "elements": "str", "default": []},
     "allocated": {"type": "int", "default": 0},
     "optional": {"type": "bool", "default": False},
+    "architecture": {"type": "str", "default": ""},
+    "variants": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {
+            "architecture": {"type": "str", "required": True},
+            "snapshot": {"type": "str", "required": True},
+            "size": {"type": "int", "default": 0},
+        },
+    },
 }
 #: doc_fragments/data_repository.py
 DOWNLOAD_OPTIONS: dict[str, t.Any] = {
@@ -101,29 +112,67 @@ class Downloader:
     def _has_containerd_store(self) -> bool:
         return has_containerd_store(self._engine.info())
 
+    @functools.cached_property
+    def _architecture(self) -> str:
+        return str(self._engine.version().get("Arch") or "")
+
+    def _native_variant(self, image: Json) -> Json | None:
+        """The image or its variant, whichever is known to be saved for this engine's architecture."""
+        known = (variant for variant in (image, *image["variants"]) if variant["architecture"])
+        return next((variant for variant in known if variant["architecture"] == self._architecture), None)
+
+    def is_foreign(self, image: Json) -> bool:
+        """Whether an image was saved only for other architectures, so that it must be pulled instead."""
+        return bool(image["architecture"]) and not self._native_variant(image)
+
+    def pullable_name(self, image: Json) -> str:
+        """The `NAME@DIGEST` under which a registry has a foreign image for this architecture. Raises Refused."""
+        # In the containerd store, the ID of a pulled image is its digest.
+        names = image["digests"] or [f"{ImageReference.parse(tag).name}@{image['id']}" for tag in image["tags"]]
+        problem = "no registry is known to have it"
+        for name in names:
+            problem = pull_problem(self._engine, name, self._architecture)
+            if not problem:
+                return str(name)
+        raise Refused(
+            f"get image {image_name(image)}",
+            f"the image was saved for {image['architecture']}, but this engine needs {self._architecture}; {problem}",
+            f"Use a host with {image['architecture']}, or make the registry available. Or build or load an image that "
+            f"runs on this host, and mark it as the replacement: docker tag IMAGE {restored_tag(image['id'])}",
+        )
+
+    def architecture_obstacle(self, image: Json) -> Refused | None:
+        """Why this host cannot get a saved image for its architecture; None if it can. Changes nothing."""
+        try:
+            if self.is_foreign(image) and not self.present_id(image):
+                self.pullable_name(image)
+        except Refused as error:
+            return error
+        return None
+
     def _kept_digests(self, image: Json) -> list[str]:
         """The names `NAME@DIGEST` that can resolve to an image after a load. That takes the containerd store on both hosts."""
         return [name for name in image["digests"] if name.endswith(image["id"]) and self._has_containerd_store]
 
     def present_id(self, image: Json) -> str:
         """The ID that a saved image has here; empty if it is not known to be here."""
-        return self.docker.image_id(self._loaded.get(image["id"]) or image["id"]) or self.docker.image_id(
-            restored_tag(image["id"])
-        )
+        names = [self._loaded.get(image["id"]) or image["id"], restored_tag(image["id"])]
+        if self.is_foreign(image):
+            names += image["digests"]
+        return next(filter(None, map(self.docker.image_id, names)), "")
 
     def image_problem(self, name: str) -> str:
         """Why this host neither has an image nor could pull it, as a clause; empty if it can. Changes nothing."""
+        if name in self.saved and (obstacle := self.architecture_obstacle(self.saved[name])):
+            return obstacle.cause
         name = self.local_name(name)
         if self.docker.image_id(name):
             return ""
         return pull_problem(self._engine, name)
 
     def load(self, image: Json) -> str:
-        """Load an image, and give it those of its tags that no image has. Returns its ID here."""
-        image_id = self.present_id(image)
-        if not image_id:
-            self._pull_lost_digests(image)
-            image_id = self.load_untagged(image)
+        """Load or pull an image, and give it those of its tags that no image has. Returns its ID here."""
+        image_id = self.present_id(image) or self._fetch(image)
         for tag in [*image["tags"], *([restored_tag(image["id"])] if image_id != image["id"] else [])]:
             if not self.docker.image_id(tag):
                 self.docker.tag(image_id, tag)
@@ -131,6 +180,27 @@ class Downloader:
             if not self.docker.image_id(name):  # a digest resolves only if the image has a name in that repository
                 self.docker.tag(image_id, ImageReference.parse(name).digest_tag)
         return image_id
+
+    def _fetch(self, image: Json) -> str:
+        """Get an image for this engine's architecture, and return its ID here. Raises CopyFailed."""
+        if self.is_foreign(image):
+            try:
+                return self.pull_instead(image, self.pullable_name(image))
+            except Refused as error:
+                raise CopyFailed(error.attempted, error.cause, error.remedy) from error
+        if self._native_variant(image):
+            self._pull_lost_digests(image)
+        else:  # releases before 1.4.0 recorded no architecture, so the registry is the safer source
+            for name in image["digests"]:
+                with contextlib.suppress(CopyFailed):
+                    return self.pull_instead(image, name)
+        return self.load_untagged(image)
+
+    def pull_instead(self, image: Json, name: str) -> str:
+        """Pull a `NAME@DIGEST` in place of a saved image, and return its ID here. Raises CopyFailed."""
+        self.docker.pull(name)
+        self._loaded[image["id"]] = self.docker.image_id(name)
+        return self._loaded[image["id"]]
 
     def _pull_lost_digests(self, image: Json) -> None:
         """Pull the original of an image from the classic store into the containerd store, if its registry answers.
@@ -144,9 +214,10 @@ class Downloader:
 
     def load_untagged(self, image: Json, on_id: t.Callable[[str], None] | None = None) -> str:
         """Load an image, and return its ID here. `on_id` learns the likely IDs before the engine has the image."""
-        repository = self.repository.for_transfer(f"image {image_name(image)}", image["size"])
+        variant = self._native_variant(image) or image
+        repository = self.repository.for_transfer(f"image {image_name(image)}", variant["size"])
         self._loaded[image["id"]] = self.docker.load(
-            lambda write: deliver(repository, image["snapshot"], write, size=image["size"]),
+            lambda write: deliver(repository, variant["snapshot"], write, size=variant["size"]),
             attempted=f"load image {image_name(image)}",
             on_id=on_id,
         )

@@ -93,7 +93,8 @@ class Extraction:
         """Check that the dump can be restored, and return the original size of its volume in bytes."""
         self._downloader.repository.require_snapshots({self._snapshot["snapshot"]: "this dump"})
         image = self._snapshot["image"]
-        if self._host.check and image not in self._downloader.saved:
+        saved = self._downloader.saved.get(image)
+        if self._host.check and (saved is None or self._downloader.is_foreign(saved)):
             problem = self._downloader.image_problem(image)
             if problem:
                 raise Refused(_ATTEMPTED, problem, "Pull it on this host, or use another host")

@@ -29,13 +29,15 @@ def engine_setup(host: Host) -> EngineSetup:
     config = read_config(host.daemon)
     settings = public_settings(config) if config and not config.file_error else None
     plugins = host.engine.call("GET", "/plugins", attempted="read the plugins") or ()
+    version = host.engine.version()
     return EngineSetup(
         version=local.engine_version,
-        min_api_version=host.engine.version().get("MinAPIVersion") or "",
+        min_api_version=version.get("MinAPIVersion") or "",
         image_store="containerd" if local.uses_containerd_store else "classic",
         plugins={plugin["Name"]: plugin.get("PluginReference") or "" for plugin in plugins if plugin["Enabled"]},
         open_files=None if settings is None else _open_files(host, settings),
         settings=settings,
+        architecture=version.get("Arch") or "",
     )
 
 

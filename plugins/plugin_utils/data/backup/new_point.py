@@ -275,7 +275,8 @@ class NewPoint:
             stored = {copy.data for copy in copies if copy.node_id == node_id}
             wanted = (data for group in self.selection.groups.get(node_id, ()) for data in group.data)
             missing = [str(data) for data in wanted if data not in stored]
-            settled = {*(image.id for image in images), *self.results[node_id].unsavable_images}
+            settled = {image.id for image in images if node_id in image.node_ids}
+            settled.update(self.results[node_id].unsavable_images)
             missing += [f"image {image_id[:19]}" for image_id in self.images_from(node_id) if image_id not in settled]
             cause = self._play.outcome("saved", object, host).cause
             if cause.startswith(_NO_RESULT):

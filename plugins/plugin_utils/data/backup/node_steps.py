@@ -82,9 +82,8 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
         host = swarm.hosts[node_id]
         groups = list(_group_steps(point, node_id))
         images = point.images_from(node_id)
-        optional = [
-            image_id for image_id in images if point.images.selected.isdisjoint(point.images.images[image_id].services)
-        ]
+        required = (image for image in point.images.read_from(node_id) if not image.is_optional)
+        optional = [image.id for image in required if point.images.selected.isdisjoint(image.services)]
         extra = [ExtraImageStep(image.id, image.allocated) for image in point.extra_images_from(node_id)]
         steps[host] = NodeBackupStep(
             tags,

@@ -115,6 +115,12 @@ class SavedImage:
     allocated: int = 0  #: bytes in the image store of its node; 0 before release 1.3.0
     #: The nodes for which it was saved only because no registry is known to have it.
     optional_node_ids: list[str] = dataclasses.field(default_factory=list)
+    architecture: str = ""  #: of the engines of its nodes; empty before release 1.4.0
+
+    @property
+    def key(self) -> str:
+        """What identifies its content. In the containerd store, all architectures of an image have the same ID."""
+        return f"{self.id}/{self.architecture}" if self.architecture else self.id
 
     @property
     def is_optional(self) -> bool:

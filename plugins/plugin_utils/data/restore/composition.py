@@ -284,7 +284,7 @@ class Composition:
         for copy in self._copies:
             if copy.method == "dump":
                 dumped[self._origins[copy.lineage]].update(use.service for use in copy.uses if not use.read_only)
-        found: dict[str, set[str]] = collections.defaultdict(set)  #: the IDs of images, by service
+        found: dict[str, set[str]] = collections.defaultdict(set)  #: the keys of images, by service
         for origin in dict.fromkeys([*self._points, *self._scope.fixed.values()]):
             if self._base.ledger is None and not self._base.is_complete:
                 wanted.update(origin.point.images_of)
@@ -292,10 +292,10 @@ class Composition:
             if origin.point is self._scope.archived:
                 lacking.update(origin.point.images_of)
             for image in origin.images:
-                if names := [name for name in image.services if name in lacking and image.id not in found[name]]:
+                if names := [name for name in image.services if name in lacking and image.key not in found[name]]:
                     images.append(dataclasses.replace(image, services=names, digests=_digests(origin.point, image)))
                     for name in names:
-                        found[name].add(image.id)
+                        found[name].add(image.key)
         return images, {name for name in selected if not found[name]}
 
     def _composed(self) -> Point:

@@ -106,4 +106,4 @@ def _files(play: Play, point: Point, copy: Copy) -> tuple[SnapshotStep, list[Ima
     saved = saved_image(point, service, copy)
     if saved is None:
         return step, []
-    return step, [ImageStep.of(saved)]
+    return step, [ImageStep.of(point, saved)]

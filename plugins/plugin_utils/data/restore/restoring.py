@@ -90,6 +90,15 @@ class SnapshotStep:
 
 
 @dataclasses.dataclass(frozen=True)
+class ImageVariant:
+    """An image as it was saved for another architecture."""
+
+    architecture: str
+    snapshot: str
+    size: int
+
+
+@dataclasses.dataclass(frozen=True)
 class ImageStep:
     id: str
     snapshot: str
@@ -98,12 +107,33 @@ class ImageStep:
     digests: list[str] = dataclasses.field(default_factory=list)
     allocated: int = 0
     optional: bool = False
+    architecture: str = ""
+    variants: list[ImageVariant] = dataclasses.field(default_factory=list)
 
     @classmethod
-    def of(cls, image: SavedImage) -> ImageStep:
+    def of(cls, point: Point, image: SavedImage) -> ImageStep:
         return cls(
-            image.id, image.snapshot, image.size, image.tags, image.digests or [], image.allocated, image.is_optional
+            id=image.id,
+            snapshot=image.snapshot,
+            size=image.size,
+            tags=image.tags,
+            digests=image.digests or [],
+            allocated=image.allocated,
+            optional=image.is_optional,
+            architecture=image.architecture,
+            variants=_variants(point, image),
         )
+
+
+def _variants(point: Point, image: SavedImage) -> list[ImageVariant]:
+    """The saved images of other architectures with the same ID or digest."""
+    digests = set(image.digests or ())
+    return [
+        ImageVariant(other.architecture, other.snapshot, other.size)
+        for other in point.images
+        if other.architecture not in ("", image.architecture)
+        and (other.id == image.id or digests.intersection(other.digests or ()))
+    ]
 
 
 @dataclasses.dataclass
@@ -200,7 +230,8 @@ def _image_steps(point: Point, images: t.Iterable[SavedImage]) -> list[ImageStep
         return all(origin and "@" in origin.reference for origin in map(point.image_origins.get, image.services))
 
     steps: dict[str, ImageStep] = {}
-    for step in map(ImageStep.of, sorted(images, key=is_pinned)):
+    for image in sorted(images, key=is_pinned):
+        step = ImageStep.of(point, image)
         first = steps.get(step.id, step)
         steps[step.id] = dataclasses.replace(
             first,

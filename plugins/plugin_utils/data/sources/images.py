@@ -24,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.setting
 class WantedImages:
     """The images to save. Each is read from the first of its nodes, and has no snapshot yet."""
 
-    images: dict[str, SavedImage] = dataclasses.field(default_factory=dict)  #: by ID
+    images: dict[str, SavedImage] = dataclasses.field(default_factory=dict)  #: by key
     selected: set[str] = dataclasses.field(default_factory=set)  #: the services whose image the user has asked for
     #: The services whose files are copied instead of their dump. They still need the image that is saved with a dump.
     undumped: set[str] = dataclasses.field(default_factory=set)
@@ -70,7 +70,7 @@ def wanted_images(selection: DataSelection, selectors: t.Sequence[Selector]) -> 
     images = SwarmImages(swarm)
     dumping = _dumping_nodes(selection)
     with_database = _database_nodes(selection)
-    uses = collections.defaultdict(list)  # by image ID
+    uses = collections.defaultdict(list)  # by image ID and architecture
     for name, service in swarm.services.items():
         if not service.facts.image:
             continue
@@ -96,9 +96,17 @@ def wanted_images(selection: DataSelection, selectors: t.Sequence[Selector]) -> 
         wanted.origins[name] = dataclasses.replace(origin, saving="requested") if required else origin
         for node_id, image in versions.items():
             if node_id in required or origin.source != "registry":
-                uses[image.id].append(_ImageUse(service, node_id, image, is_optional=node_id not in required))
-    wanted.images = {image_id: _image_for(own, selection, wanted.selected) for image_id, own in uses.items()}
+                use = _ImageUse(service, node_id, image, is_optional=node_id not in required)
+                uses[image.id, _architecture(selection, node_id)].append(use)
+    merged = (_image_for(own, selection, wanted.selected) for own in uses.values())
+    wanted.images = {image.key: image for image in merged}
     return wanted
+
+
+def _architecture(selection: DataSelection, node_id: str) -> str:
+    data = selection.swarm
+    setup = data.swarm.infos[data.hosts[node_id]].facts.engine_setup
+    return setup.architecture if setup else ""
 
 
 def _image_for(uses: t.Sequence[_ImageUse], selection: DataSelection, selected: t.Container[str]) -> SavedImage:
@@ -129,6 +137,7 @@ def _image_for(uses: t.Sequence[_ImageUse], selection: DataSelection, selected: 
         digests=sorted(digests),
         allocated=max(use.image.size for use in uses),
         optional_node_ids=optional,
+        architecture=_architecture(selection, node_ids[0]),
     )
 
 

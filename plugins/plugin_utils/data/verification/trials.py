@@ -106,7 +106,7 @@ class Trials:
         self._paths = {node_id: PathIndex(copies) for node_id, copies in by_node.items()}
         self._positions: dict[tuple[str, str], int] = {}
         self.trials: list[RestoreTrial] = []
-        self.steps = VerifySteps([], list(map(ImageStep.of, point.images)), [])
+        self.steps = VerifySteps([], [ImageStep.of(point, image) for image in point.images], [])
 
         wanted = []
         for copy in point.copies:

@@ -39,6 +39,12 @@ def warnings(old, new, place=MANAGER, uses=USES):
     return engine_warnings([EngineChange("host", place.node.id, replace(ENGINE, **old), replace(ENGINE, **new))], uses)
 
 
+@pytest.mark.parametrize(("old", "count"), [("amd64", 1), ("arm64", 0), ("", 0)])
+def test_another_architecture_is_named_with_the_services_of_the_node(old, count):
+    texts = warnings({"architecture": old}, {"architecture": "arm64"}, WORKER)
+    assert ["from amd64 to arm64" in text and "may affect db." in text for text in texts] == [True] * count
+
+
 def test_a_higher_minimum_matters_only_where_a_client_may_run():
     new = {"version": "29.7.2", "min_api_version": "1.40"}
     (text,) = warnings({"min_api_version": "1.12"}, new)

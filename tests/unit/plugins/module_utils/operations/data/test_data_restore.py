@@ -287,5 +287,7 @@ def test_an_image_that_cannot_be_loaded_fails_a_restore_unless_it_is_optional(no
 def test_the_containerd_store_tries_to_pull_a_lost_digest_before_the_load(node, stored, docker, store, verbs):
     docker.set(store=store)
     node.api.answers["/info"][1]["DriverStatus"] = [["driver-type", f"io.{store}.snapshotter.v1"]]
-    assert node.restore(images=[stored.image(digests=[f"db@sha256:{'c' * 64}"])])["images"] == ["db:1"]
+    node.api.answers["/version"][1]["Arch"] = "amd64"
+    image = stored.image(digests=[f"db@sha256:{'c' * 64}"], architecture="amd64")
+    assert node.restore(images=[image])["images"] == ["db:1"]
     assert [word for call in docker.calls for word in call if word in ("pull", "load")] == verbs

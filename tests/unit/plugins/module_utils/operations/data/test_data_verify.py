@@ -79,6 +79,8 @@ def saved(repository, store, tags=()):
         "size": len(IMAGE.archive),
         "tags": list(tags),
         "digests": [],
+        "architecture": "",
+        "variants": [],
     }
 
 

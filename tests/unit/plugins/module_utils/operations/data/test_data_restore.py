@@ -154,6 +154,34 @@ def test_check_mode_names_every_obstacle_with_its_own_remedy(node, stored):
     assert "lacks volume files (snapshot 00000000)" in lost
 
 
+@pytest.mark.parametrize(("is_in_registry", "verbs"), [(True, ["pull"]), (False, ["pull", "load"])])
+def test_an_image_of_unknown_architecture_is_loaded_only_if_a_pull_fails(node, stored, docker, is_in_registry, verbs):
+    name = f"db@sha256:{'c' * 64}"
+    docker.set(registry={name: "sha256:native"} if is_in_registry else {})
+    image = stored.image(digests=[name])
+    assert actions(node.restore(stored.dump(volume("db"), image=image["id"]), images=[image])) == ["restored"]
+    assert [word for call in docker.calls for word in call if word in ("pull", "load")] == verbs
+
+
+def test_an_image_that_exists_only_for_another_architecture_needs_a_replacement(node, stored, docker):
+    name = f"db@sha256:{'c' * 64}"
+    node.api.answers["/version"][1]["Arch"] = "arm64"
+    node.api.answers[f"/distribution/{name}/json"] = [200, {"Platforms": [{"architecture": "amd64", "os": "linux"}]}]
+    docker.set(registry={name: IMAGE.ids["classic"]})
+    image = stored.image(digests=[name], architecture="amd64")
+    snapshots = [stored.dump(volume("db"), image=image["id"]), stored.tree(volume("files"))]
+    assert f"does not have {name} for arm64" in node.restore(images=[image], check=True)["msg"]
+    for check in (True, False):
+        result = node.restore(*snapshots, images=[image], keep_going=True, check=check)
+        assert actions(result) == ["failed", "restored"]
+    assert docker.state["images"] == []
+
+    replacement = result["skipped_images"]["db:1"].partition("docker tag IMAGE ")[2].rstrip(".")
+    native = docker.add(Image(b"arm64"), replacement)
+    assert actions(node.restore(snapshots[0], images=[image])) == ["restored"]
+    assert docker.state["tags"]["db:1"] == native
+
+
 def test_an_image_that_can_be_pulled_is_no_obstacle(node, stored):
     node.api.answers["/distribution/db:1/json"] = [200, {"Descriptor": {}}]
     assert actions(node.restore(stored.dump(volume("db")), check=True)) == ["restored"]

@@ -89,6 +89,18 @@ def trial(position, check, source, subpath="", **more):
     return {"snapshots": [position], "check": check, "image": "app:1", "mounts": mounts, **more}
 
 
+@pytest.mark.parametrize("optional", [False, True])
+@pytest.mark.parametrize(("variant", "result"), [("amd64", "restored"), ("s390x", "untested")])
+def test_only_an_image_of_this_architecture_tests_a_dump(verify, repository, monkeypatch, optional, variant, result):
+    monkeypatch.setattr(Engine, "version", lambda engine: {"Version": "28.5.2", "Arch": "amd64"})
+    image = saved(repository, "classic")
+    variants = [{"architecture": variant, "snapshot": image["snapshot"], "size": image["size"]}]
+    image.update(architecture="arm64", snapshot="0" * 64, variants=variants, optional=optional)
+    ((found, problem),) = verify([dump(repository, image=image["id"])], [{"snapshots": [0]}], images=[image])
+    assert found == result
+    assert ("saved for arm64" in problem) is (result == "untested")
+
+
 def test_commands_get_their_data_and_variables(verify, repository):
     restore = 'cat > "/volume/$NAME"; echo "$QUORATE_SWARM_TARGETS" > /volume/targets'
     check = 'test "$(wc -l < /volume/rows) $(stat -c %a /volume)" = "1000 710"; grep -qx "/[v]olume" /volume/targets'

@@ -36,7 +36,7 @@ SHARDS = {
     "data-size": "large_data late_deployment incremental_databases file_systems",
     "data-move": "move_data*",
     "profiles": "profiles",
-    "ordinary": "ordinary_* readiness jobs data_choice data_suspects compacted_log",
+    "ordinary": "ordinary_* readiness readiness_dependencies jobs data_choice data_suspects compacted_log",
     "databases": "database_recipes custom_dumps data_disaster controller_lost data_network",
     "restore": "restore restore_escrow restore_plans restore_refusals restore_rollback hand_made late_worker hold newer_engine",
     "addresses": "address move new_address",

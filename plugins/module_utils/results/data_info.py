@@ -53,12 +53,13 @@ class ContainerMount:
 
 @dataclasses.dataclass(frozen=True)
 class AnonymousMount:
-    """An anonymous volume with content, which a running task has below another mount."""
+    """An anonymous volume with content, which a running task has where it may be mistaken for stored data."""
 
     service_id: str
     volume: str
     target: str
     size: int  #: bytes; a lower bound if it has very many files
+    has_database: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -104,6 +105,7 @@ class ServiceDataInfo:
     revision: Revision = Revision()
     has_just_crashed: bool = False  #: whether it may be running only between two crashes
     stray_labels: list[StrayLabel] = dataclasses.field(default_factory=list)
+    is_plain_registry: bool = False  #: see engine/registry_service.py
 
 
 @dataclasses.dataclass(frozen=True)
@@ -122,6 +124,8 @@ class DataInfo:
     remotes: dict[str, str] = dataclasses.field(default_factory=dict)
     #: For each read-only bind mount of a task's container, why it is backed up only by name; empty if it needs none.
     read_only_paths: dict[str, str] = dataclasses.field(default_factory=dict)
+    #: For each of these that has no file outside other mounts and volumes, the real paths of those.
+    bare_parents: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     standalone: list[StandaloneContainer] = dataclasses.field(default_factory=list)  #: those that are started
     postgresql_volumes: list[str] = dataclasses.field(default_factory=list)
     anonymous_mounts: list[AnonymousMount] = dataclasses.field(default_factory=list)

@@ -12,7 +12,9 @@ import collections
 import dataclasses
 import ipaddress
 import json
+import shlex
 import typing as t
+from pathlib import PurePosixPath
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import version_tuple
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import OLDEST_API, default_min_api
@@ -100,7 +102,8 @@ def engine_warnings(changes: t.Iterable[EngineChange], uses: t.Mapping[str, Engi
 
 def _differences(change: EngineChange) -> t.Iterator[_EngineDifference]:
     found = [_architecture(change), _api_version(change), _ulimits(change)]
-    found += [_plugin(name, image) for name, image in change.old.plugins.items() if name not in change.new.plugins]
+    found += [_plugin(name, change.old) for name in change.old.plugins if name not in change.new.plugins]
+    found += _missing_definitions(change.old, change.new)
     if change.old.settings and change.new.settings is not None:
         found += [_default(name, change.old.settings, change.new.settings) for name in _DEFAULTS]
         found += [_entries(name, change.old.settings, change.new.settings) for name in _NEEDS_ENTRY]
@@ -156,12 +159,49 @@ def _ulimits(change: EngineChange) -> _EngineDifference | None:
     return _EngineDifference(", and ".join(problems), remedy, lambda use: not set(missing).issubset(use.overrides))
 
 
-def _plugin(name: str, image: str) -> _EngineDifference:
+def _missing_definitions(old: EngineSetup, new: EngineSetup) -> t.Iterator[_EngineDifference]:
+    """The networks, volumes and mounts that were set up on the node itself, and that the new host is known to lack."""
+    for name, options in (old.networks or {}).items():
+        if new.networks is not None and name not in new.networks:
+            yield _network(name, options)
+    for name, driver in (old.volumes or {}).items():
+        if new.volumes is not None and name not in new.volumes:
+            yield _volume(name, driver)
+    for point in old.shares or ():
+        if new.shares is not None and not any(map(PurePosixPath(point).is_relative_to, new.shares)):
+            yield _share(point)
+
+
+def _network(name: str, options: t.Sequence[str]) -> _EngineDifference:
+    command = shlex.join(["docker", "network", "create", "--config-only", *options, name])
+    return _EngineDifference(
+        f"the node-local network {name} is missing", f"Create it there: {command}", lambda use: name in use.networks
+    )
+
+
+def _volume(name: str, driver: str) -> _EngineDifference:
+    return _EngineDifference(
+        f"the definition of volume {name} is missing, so a task would get an empty local volume",
+        f"Define it there with docker volume create, the driver {driver} and its former options",
+        lambda use: name in use.volumes,
+    )
+
+
+def _share(point: str) -> _EngineDifference:
+    return _EngineDifference(
+        f"no network file system is mounted at {point}",
+        "Mount it as on the former node",
+        lambda use: any(PurePosixPath(path).is_relative_to(point) for path in use.paths),
+    )
+
+
+def _plugin(name: str, old: EngineSetup) -> _EngineDifference:
     """A spec need not name the driver of a volume that was created by hand."""
+    image = old.plugins[name]
     return _EngineDifference(
         f"the plugin {name} is missing or disabled",
         f"Install it{f' from {image}' if image else ''} under that name, with its former settings",
-        lambda use: name in use.drivers or name.removesuffix(":latest") in use.drivers,
+        lambda use: use.needs_plugin(name, old),
         has_unseen_users=True,
     )
 

@@ -13,19 +13,27 @@ import typing as t
 from pathlib import Path
 
 from ...data.locations import ANONYMOUS, is_started, is_system_mount, name_of, service_of
-from ...data.optional_paths import why_unfit
+from ...data.network import is_on_network
+from ...data.optional_paths import OF_SYSTEM, SPANS_FILE_SYSTEMS, why_unfit
 from ...data.shares import is_stalled
-from ...data.trees import entry_sizes
+from ...data.trees import entry_sizes, has_content
 from ...encoding import Json
+from ...engine.registry_service import REGISTRY_DIRECTORY
 from ...results.data_info import AnonymousMount, ContainerMount, StandaloneContainer, VolumeInfo
 
 _MOST_MEASURED_ENTRIES = 20_000
+_POSTGRESQL_FILES = ("PG_VERSION", "data/PG_VERSION", "pgdata/PG_VERSION", "[1-9][0-9]/docker/PG_VERSION")
+#: The files that show a data directory of PostgreSQL, MySQL, MariaDB or MongoDB.
+_DATABASE_FILES = (*_POSTGRESQL_FILES, "ibdata1", "WiredTiger")
 
 
 def anonymous_mounts(
     containers: t.Iterable[Json], volumes: t.Iterable[VolumeInfo], root: Path
 ) -> t.Iterator[AnonymousMount]:
-    """The engine creates a volume for each VOLUME of an image, even if a directory above it is mounted."""
+    """Measure the anonymous volumes that are below another mount, or have a database or a registry's images.
+
+    The engine creates a volume for each VOLUME of an image, unless exactly that path is mounted.
+    """
     anonymous = {volume.name for volume in volumes if volume.obstacle == ANONYMOUS}
     for container in filter(is_started, filter(service_of, containers)):
         mounts = container.get("Mounts") or ()
@@ -33,11 +41,14 @@ def anonymous_mounts(
             if mount.get("Name") not in anonymous:
                 continue
             target = Path(os.path.normpath(mount["Destination"]))
-            if any(Path(other["Destination"]) in target.parents for other in mounts):
-                sizes = entry_sizes(root / "volumes" / mount["Name"] / "_data")
+            content = root / "volumes" / mount["Name"] / "_data"
+            is_below_mount = any(Path(other["Destination"]) in target.parents for other in mounts)
+            has_database = _has_any(str(content), _DATABASE_FILES)
+            if is_below_mount or has_database or str(target) == REGISTRY_DIRECTORY:
+                sizes = entry_sizes(content)
                 with contextlib.suppress(OSError):
                     if size := sum(itertools.islice(sizes, _MOST_MEASURED_ENTRIES)):
-                        yield AnonymousMount(service_of(container), mount["Name"], str(target), size)
+                        yield AnonymousMount(service_of(container), mount["Name"], str(target), size, has_database)
 
 
 def read_only_paths(containers: t.Iterable[Json], root: Path) -> dict[str, str]:
@@ -48,6 +59,18 @@ def read_only_paths(containers: t.Iterable[Json], root: Path) -> dict[str, str]:
             if mount["Type"] == "bind" and not mount.get("RW") and not is_system_mount(mount, root):
                 sources.add(os.path.normpath(mount["Source"]))
     return {source: why_unfit(source) for source in sorted(sources)}
+
+
+def bare_parents(read_only: t.Mapping[str, str], data_paths: t.Collection[str]) -> dict[str, list[str]]:
+    """Find the read-only paths whose files are all in some of the real `data_paths`, and return those for each."""
+    found = {}
+    for source, reason in read_only.items():
+        inner = sorted({path for path in data_paths if path.startswith(f"{source}/")})
+        if not inner or reason in (OF_SYSTEM, SPANS_FILE_SYSTEMS) or is_on_network(Path(source)):
+            continue
+        if not has_content(Path(source), set(map(Path, inner))):
+            found[source] = inner
+    return found
 
 
 def standalone_containers(containers: t.Iterable[Json]) -> t.Iterator[StandaloneContainer]:
@@ -64,9 +87,12 @@ def standalone_containers(containers: t.Iterable[Json]) -> t.Iterator[Standalone
 
 def postgresql_volumes(volumes: t.Iterable[VolumeInfo]) -> t.Iterator[str]:
     """The volumes in use that have a PostgreSQL cluster in one of the usual places."""
-    places = ("", "data", "pgdata", "[1-9][0-9]/docker")
     for volume in volumes:
         if not volume.path or not volume.containers or is_stalled(volume.path):
             continue
-        if any(glob.glob(os.path.join(glob.escape(volume.path), place, "PG_VERSION")) for place in places):
+        if _has_any(volume.path, _POSTGRESQL_FILES):
             yield volume.name
+
+
+def _has_any(directory: str, patterns: t.Iterable[str]) -> bool:
+    return any(glob.glob(os.path.join(glob.escape(directory), pattern)) for pattern in patterns)

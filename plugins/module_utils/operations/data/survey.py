@@ -26,13 +26,14 @@ from ...engine.data_environment import data_environment
 from ...engine.model import Task
 from ...engine.placement import REPLACED
 from ...engine.purpose import is_declared_job
+from ...engine.registry_service import is_plain_registry
 from ...engine.running_tasks import by_service, has_just_crashed
 from ...engine.storage import BACKUP
 from ...engine.stray_labels import stray_labels
 from ...results.data_info import DataInfo, ImageInfo, Replica, Revision, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
 from ..recovery.read_storage import storage_of
-from .mount_survey import anonymous_mounts, postgresql_volumes, read_only_paths, standalone_containers
+from .mount_survey import anonymous_mounts, bare_parents, postgresql_volumes, read_only_paths, standalone_containers
 
 
 def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
@@ -55,6 +56,8 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         bound.update(mount["Source"] for mount in container.get("Mounts") or () if mount["Type"] == "bind")
     recorded_paths = [record.source for record in lineages if record.kind != "volume"]
     real_paths = {path: str(real_path(path)) for path in bound.union(recorded_paths)}
+    read_only = read_only_paths(containers, root)
+    data_paths = [*real_paths.values(), *(volume.path for volume in volumes)]
     return DataInfo(
         volumes=volumes,
         images=_images(engine, containers, source_repositories(info)),
@@ -64,7 +67,8 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         links={os.path.normpath(path): real for path, real in sorted(real_paths.items()) if real != path},
         writers=list(_standalone_writers(containers, root)),
         anonymous_mounts=list(anonymous_mounts(containers, volumes, root)),
-        read_only_paths=read_only_paths(containers, root),
+        read_only_paths=read_only,
+        bare_parents=bare_parents(read_only, data_paths),
         standalone=list(standalone_containers(containers)),
         postgresql_volumes=list(postgresql_volumes(volumes)),
         lock=holder(),
@@ -151,6 +155,7 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
         may_change_nodes=is_declared_job(service["Spec"]) or is_presumed_one_shot(service["Spec"], history),
         has_just_crashed=has_just_crashed(history),
         stray_labels=list(stray_labels(service["Spec"])),
+        is_plain_registry=is_plain_registry(container),
         revision=Revision(
             spec=_digest({name: value for name, value in container.items() if name != "Secrets"}),
             secrets=_digest(sorted(secret.get("SecretID", "") for secret in container.get("Secrets") or ())),

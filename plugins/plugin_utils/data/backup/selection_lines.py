@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.empty_backups import empty_backup_notes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.standalone import describe_container
@@ -32,6 +33,7 @@ def selection_lines(new: NewPoint, point: Point) -> t.Iterator[str]:
             yield detail(hint) if new.comparison.lineages[item.key] in known else hint
     yield from _container_lines(point)
     yield from map(warning, (*label_notes(new.selection.swarm), *standalone_notes(new.selection), *new.optional_notes))
+    yield from map(warning, empty_backup_notes(new.selection, point))
 
 
 def _container_lines(point: Point) -> list[str]:

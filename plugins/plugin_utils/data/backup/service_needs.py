@@ -9,6 +9,7 @@ import collections
 import re
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import SPANS_FILE_SYSTEMS
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
@@ -22,6 +23,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs imp
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RECOVERY_GAP
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.read_only import belongs_to_system
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.registry_storage import (
+    registries_that_lose_images,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
@@ -29,13 +33,16 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_d
 #: The system paths that every Docker host has. Others, such as /etc/timezone or a device, are dependencies.
 _ON_EVERY_HOST = re.compile(
     r"/|/(tmp|dev|etc|var/log)|/(proc|sys)(/.*)?|(/var)?/run(/docker\.sock)?|/var/lib/docker(/containers|/volumes)?"
-    r"|/etc/(localtime|hosts|machine-id|os-release|resolv\.conf)"
+    r"|/etc/(localtime|hosts|hostname|passwd|group|machine-id|os-release|resolv\.conf)"
 )
 
 
 def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
     swarm = selection.swarm
-    found = {name: ServiceNeeds(service.is_working) for name, service in swarm.services.items()}
+    emptied = registries_that_lose_images(selection)
+    found = {}
+    for name, service in swarm.services.items():
+        found[name] = ServiceNeeds(service.is_working, loses_images=name in emptied)
     by_mount = collections.defaultdict(list)
     for item in swarm.items:
         for use in comparison.uses_of(item):
@@ -48,6 +55,8 @@ def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
         found[lost.service.name].data.append(need)
     for hidden in selection.hidden_volumes:
         reason = f"it hides {size_text(hidden.size)} from the mount around it, and each new task starts without them"
+        if hidden.is_above:
+            reason = f"it has a database of {size_text(hidden.size)} outside the mount below it"
         remedy = f"Copy its content into a named volume, and mount that at {hidden.target}"
         found[hidden.service].data.append(DataNeed(hidden.node_id, HIDDEN, hidden.target, reason=reason, remedy=remedy))
     return Needs(found)
@@ -74,8 +83,14 @@ def _add_mount(
             needs.dependencies.append(f"the storage of {item.data}")
             continue
         reason = selection.why_skipped(item)
-        if reason and use.read_only and belongs_to_system(swarm, item):
-            needs.dependencies.append(f"host path {item.data.source}")
+        if reason and use.read_only and _shows_host(selection, item):
+            if not _ON_EVERY_HOST.fullmatch(item.data.source):
+                needs.dependencies.append(f"host path {item.data.source}")
+            continue
+        if reason and use.read_only and (parts := _stored_parts(selection, item)):
+            needs.data.extend(
+                DataNeed(part.node.id, part.data.kind, part.data.source, path=part.path) for part in parts
+            )
             continue
         must_exist = bool(storage.bound_path(storage.driver_of(mount)[1]))
         if is_path:
@@ -92,6 +107,26 @@ def _add_mount(
                 item.node.id, data.kind, data.source, use.template, use.slots, item.path, reason, remedy, is_disposable
             )
         )
+
+
+def _shows_host(selection: DataSelection, item: DataItem) -> bool:
+    """Whether a path is a part of the operating system, or a directory of mount points that no service writes to."""
+    facts = selection.swarm.facts.get(item.node.id)
+    has_mount_points = facts is not None and facts.read_only_paths.get(item.data.source) == SPANS_FILE_SYSTEMS
+    return belongs_to_system(selection.swarm, item) or (has_mount_points and not item.writers)
+
+
+def _stored_parts(selection: DataSelection, parent: DataItem) -> list[DataItem]:
+    """The stored items inside a directory, if a restore of these brings back all its files that are not disposable."""
+    facts = selection.swarm.facts.get(parent.node.id)
+    if facts is None or parent.data.source not in facts.bare_parents:
+        return []
+    paths = facts.bare_parents[parent.data.source]
+    inner = [item for item in selection.swarm.items if item.node.id == parent.node.id and item.path in paths]
+    stored = [item for item in inner if not selection.why_skipped(item)]
+    disposable = [item for item in inner if item.writers and item.is_expendable]
+    settled = tuple(f"{item.path}/" for item in (*stored, *disposable))
+    return stored if all(f"{path}/".startswith(settled) for path in paths) else []
 
 
 def _is_external(selection: DataSelection, service: Service, mount: Json, item: DataItem) -> bool:

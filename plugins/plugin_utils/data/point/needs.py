@@ -38,6 +38,7 @@ class ServiceNeeds:
     was_working: bool
     data: list[DataNeed] = dataclasses.field(default_factory=list)
     dependencies: list[str] = dataclasses.field(default_factory=list)  #: storage that no restore brings
+    loses_images: bool = False  #: whether it is a registry that would return empty; false before release 1.4.0
 
 
 @dataclasses.dataclass(frozen=True)

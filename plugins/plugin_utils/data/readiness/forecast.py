@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness
     RecoveryGap,
     ServiceReadiness,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.engine_needs import engine_dependencies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_outlook import image_outlook
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
@@ -116,7 +117,9 @@ class _BlankRestore:
             outcome=WILL_NOT_RETURN if any(gap.is_fatal for gap in gaps) else outcome,
             was_working=needs.was_working,
             gaps=gaps,
-            dependencies=sorted({*needs.dependencies, image.dependency} - {""}),
+            dependencies=sorted(
+                {*needs.dependencies, *engine_dependencies(self._point, name), image.dependency} - {""}
+            ),
             data=sorted({self._point.describe(copy) for copy in copies if not copy.is_optional}),
             data_time=min((copy.created for copy in copies), default=""),
         )

@@ -33,6 +33,11 @@ def image_outlook(point: Point, service: str) -> ImageOutlook:
     if origin.is_registry_on_node and origin.provider in ("", service):
         problem = f"image {name} needs registry {reference.registry}, which is on a node and no other service provides"
         return ImageOutlook(problem, _remedy(service, origin))
+    provider_needs = point.needs.services.get(origin.provider) if point.needs else None
+    if provider_needs and provider_needs.loses_images:
+        problem = f"image {name} is only in service {origin.provider}, whose images are in no volume that is backed up"
+        alternative = f"give {origin.provider} a named volume for its images, select that, and push them again"
+        return ImageOutlook(problem, f"{_remedy(service, origin)}; or {alternative}")
     return ImageOutlook(dependency=f"registry {reference.registry}", provider=origin.provider)
 
 

@@ -47,6 +47,8 @@ class ReadOnlyMounts:
             reason = OF_SYSTEM
         elif others := data.overlapping(item.path):  # a live copy of a database must not pass for its data
             reason = f"it shares files with {others[0].data}"
+            if others[0].path.startswith(f"{item.path}/"):
+                reason += ", so any other files in it would be missing"
         if reason in ("", MISSING):
             return reason
         return f"read-only, and {reason}. Name it in swarm_data_select to back it up"

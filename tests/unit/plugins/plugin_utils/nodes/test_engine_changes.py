@@ -75,6 +75,26 @@ def test_a_missing_setting(name, old, new, service, line):
     assert text.endswith(f'"{name}": {line}')
 
 
+@pytest.mark.parametrize(
+    ("field", "former", "expected"),
+    [
+        ("networks", {"lan": ["--opt=parent=eth0"]}, "docker network create --config-only --opt=parent=eth0 lan"),
+        ("volumes", {"files": "local"}, "the definition of volume files is missing"),
+        ("shares", ["/mnt/nas"], "no network file system is mounted at /mnt/nas"),
+    ],
+)
+def test_a_definition_of_the_node_is_named_only_if_it_is_needed_and_known_to_be_missing(field, former, expected):
+    mounts = [{"Type": "volume", "Source": "files"}, {"Type": "bind", "Source": "/mnt/nas/web"}]
+    template = {"ContainerSpec": {"Mounts": mounts}, "Networks": [{"Target": "id"}]}
+    uses = {"web": engine_use({"TaskTemplate": template}, [], {"id": {"ConfigFrom": {"Network": "lan"}}})}
+    blank = {"networks": {}, "volumes": {}, "shares": []}
+    (text,) = warnings({field: former}, blank, uses=uses)
+    assert expected in text and "may affect web." in text
+    assert not warnings({field: former}, blank)
+    assert not warnings({field: former}, {field: former}, uses=uses)
+    assert not warnings({field: former}, {field: None}, uses=uses)
+
+
 def test_a_missing_plugin_is_named_with_or_without_users():
     old = {"plugins": {"loki:latest": "grafana/loki-docker-driver:3"}}
     assert "Install it from grafana/loki-docker-driver:3" in warnings(old, {})[0]

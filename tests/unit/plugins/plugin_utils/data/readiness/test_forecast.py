@@ -188,6 +188,15 @@ def test_needs_of_version_1_open_and_a_point_without_needs_gives_no_answer():
     assert forecast(ChosenPoint(dataclasses.replace(point, needs=None), [])).problem
 
 
+def without_later_fields(value, stored):
+    """Drop the empty fields that the stored value lacks."""
+    if isinstance(value, dict) and isinstance(stored, dict):
+        return {key: without_later_fields(own, stored.get(key)) for key, own in value.items() if own or key in stored}
+    if isinstance(value, list) and isinstance(stored, list):
+        return [without_later_fields(*pair) for pair in zip(value, stored, strict=True)]
+    return value
+
+
 def test_a_recorded_manifest_with_needs_opens_whole():
     """It is from the second backup of tests/scenarios/test_needed_files.py, after which both services were restored."""
     stored = (Path(__file__).parents[4] / "fixtures/recovery-point-2-needs-1.json").read_bytes()
@@ -195,4 +204,4 @@ def test_a_recorded_manifest_with_needs_opens_whole():
     assert answers(forecast(ChosenPoint(point, []))) == {"db": RETURNS, "web": RETURNS}
     assert [copy.source for copy in point.copies if not copy.is_optional] == ["db", "/opt/edge"]
     for key in ("copies", "images", "ledger", "engines", "engine_uses", "image_origins", "standalone"):
-        assert encode(point)[key] == json.loads(stored)[key]
+        assert without_later_fields(encode(point)[key], json.loads(stored)[key]) == json.loads(stored)[key]

@@ -46,7 +46,7 @@ def test_services_return_once_the_named_dependencies_are_there(lab_factory, play
         for name, option in options.items():
             host.run(f"{SERVICE} --name={name} {option} busybox sleep 1d")
         wait_for_containers(host, 7)
-        output_in(host, "mysql", "cp /etc/passwd /var/lib/mysql/ibdata1")
+        output_in(host, "mysql", "sh -c 'seq 999 >/var/lib/mysql/ibdata1'")
         identity = output_in(host, "reader", "cat /all/db/id")
 
         backup = site.run("backup_data", *EVERYTHING, env=markers.STATS)

@@ -66,6 +66,16 @@ options:
         type: bool
         default: false
         version_added: 1.3.0
+      other_content:
+        description:
+          - What a restore that keeps existing data does with content that does not provably continue this snapshot.
+          - V(unchecked) looks for no proof. V(fail) fails the snapshot, and keeps parked services away from the content.
+            V(keep) records the content as the data of the snapshot. V(set_aside) restores the snapshot.
+          - With any value but V(unchecked), an optional snapshot adds the files that its directory lacks.
+        type: str
+        choices: [unchecked, fail, keep, set_aside]
+        default: unchecked
+        version_added: 1.4.0
       restore:
         description:
           - For a dump, the shell script that builds the files. It runs in a new container without a network, with the dump as
@@ -115,6 +125,19 @@ options:
             type: str
             default: ""
             version_added: 1.1.0
+          created: {description: "When the copy was made, such as V(2026-01-31T02:03:04Z).", type: str, default: "", version_added: 1.4.0}
+          directories:
+            description: The fingerprints of the original directory, and of the mounts inside it.
+            type: list
+            elements: str
+            default: []
+            version_added: 1.4.0
+          last_change: {description: A change time that the original had reached., type: int, default: 0, version_added: 1.4.0}
+          unrecorded:
+            description: The copy was made on this very node, by a release that recorded no lineage.
+            type: bool
+            default: false
+            version_added: 1.4.0
           excludes:
             description: Patterns of the paths that the snapshot lacks. A restore in place leaves them as they are.
             type: list

@@ -216,6 +216,12 @@ stored:
       version_added: 1.3.0
     owner: {description: C(UID:GID) of its root., type: str}
     mode: {description: Permissions of its root., type: int}
+    directories:
+      description: Fingerprints of its directory and of the mounts inside it, by which a restore recognizes their disks.
+      type: list
+      elements: str
+      version_added: 1.4.0
+    last_change: {description: "A change time that its content had reached, in seconds since 1970.", type: int, version_added: 1.4.0}
     selinux_label: {description: "The SELinux label of its root, or empty.", type: str, version_added: 1.2.0}
     parents:
       description: For a path of the host, C(UID:GID:MODE) of each directory above it, the nearest first.

@@ -16,6 +16,7 @@ description:
   - A copy inside another one is authoritative for its part, and each of the two is kept or restored by itself. Of two copies of
     one real path, a dump is used, or else the first.
   - A local file system that is mounted inside a destination stays mounted, and gets its part of the copy.
+  - Except with O(in_place), the authorized keys and the directory C(.ansible) of the user who has logged in stay as they are.
   - After an interruption, run it again. It keeps finished downloads, and with restic 0.17 or newer continues those of files.
 extends_documentation_fragment:
   - quorate.swarm.docker
@@ -58,6 +59,7 @@ options:
     description:
       - What to do with a destination that has content. V(keep) leaves it as it is, and does not restore it.
       - Content is a file that is not empty, or a directory with a regular file at any depth, outside the other copies and mounts.
+      - With V(keep), O(snapshots[].other_content) can require a proof that the content continues the snapshot.
       - V(set_aside) moves the content to a new volume or path with the suffix C(.before-restore-TIME).
     type: str
     choices: [keep, set_aside]
@@ -170,6 +172,18 @@ data:
       type: list
       elements: str
       version_added: 1.3.0
+    kept_because:
+      description:
+        - V(survived), V(restored) by an earlier run, V(identical) to the snapshot, or V(chosen) by O(snapshots[].other_content).
+          Empty if it is not kept, or is kept without proof.
+      type: str
+      version_added: 1.4.0
+    other_content:
+      description:
+        - Null unless the destination had content without proof. C(present) and C(backup) each have C(files), C(size) and the
+          time C(newest). C(containers) use the content, and C(can_wait) says whether O(postponed) can wait for them to stop.
+      type: dict
+      version_added: 1.4.0
     problem: {description: Why it failed. Empty for other actions., type: str, version_added: 1.1.0}
     set_aside: {description: The volume or path with the previous content. Empty if none was moved., type: str}
 images: {description: Names of the images that were missing., returned: success, type: list, elements: str}

@@ -62,6 +62,11 @@ storage:
       type: list
       elements: str
       version_added: 1.3.0
+    undecided:
+      description: The volumes and paths on which a restore has found other content than their copy. Parked services wait for a choice.
+      type: list
+      elements: str
+      version_added: 1.4.0
     shared: {description: Volumes and directories on shared storage., type: list, elements: str}
     containers: {description: Names of the running standalone containers., type: list, elements: str}
     tasks:

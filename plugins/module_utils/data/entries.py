@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import datetime
 import functools
+import itertools
 import json
 import marshal
 import os
@@ -19,7 +20,7 @@ import zlib
 from pathlib import Path
 
 from ..host.disk import require_reserve
-from ..parsing.excludes import Excludes
+from ..parsing.excludes import NOTHING, Excludes
 from .progress import line_by_line
 from .repository import DataRepository
 from .trees import OWN_PREFIX
@@ -29,6 +30,8 @@ _OWN = OWN_PREFIX.encode()
 _BATCH = 4096
 #: Bytes of compressed rows that it keeps in memory too.
 _IN_MEMORY = 16 << 20
+#: Entries of a tree that a backup reads for the time of its last change.
+_SAMPLE = 1000
 _TIME = re.compile(r"(.{19})\.?(\d*)(.+)")
 
 #: A path from the root of a tree, which has the empty one, and its status.
@@ -65,6 +68,17 @@ def walk(root: Path, excludes: Excludes, *, is_live: bool = False) -> t.Iterator
                 break
         else:
             pending.pop()
+
+
+def sample_last_change(root: Path, excludes: Excludes) -> int:
+    """The newest ctime among the first entries of a live tree, in seconds since 1970. Raises OSError."""
+    sample = itertools.islice(walk(root, excludes, is_live=True), _SAMPLE)
+    return int(max(status.st_ctime for dummy, status in sample))
+
+
+def has_changed_since(root: Path, seconds: int) -> bool:
+    """Whether any entry of a live tree has at least this ctime. Raises OSError."""
+    return any(status.st_ctime >= seconds for dummy, status in walk(root, NOTHING, is_live=True))
 
 
 def stamp(status: os.stat_result) -> tuple[int, int, int, int]:

@@ -64,8 +64,10 @@ class RestoreDestination:
 class RestoreLayout:
     """The snapshots of a module's options on this host. `downloads` has those that are authoritative for any path."""
 
-    def __init__(self, volumes: Volumes, snapshots: t.Iterable[Json]) -> None:
+    def __init__(self, volumes: Volumes, snapshots: t.Iterable[Json], spared: t.Iterable[Path] = ()) -> None:
+        """`spared` are real paths that stay as they are when the data around them is replaced."""
         self._volumes = volumes
+        self._spared = set(spared)
         downloads = [Download(snapshot) for snapshot in snapshots]
         requests = [
             (download, data, volumes.locate(data)) for download in downloads for data in download.snapshot["data"]
@@ -112,7 +114,9 @@ class RestoreLayout:
             for destination in self.destinations
         ):
             return False
-        return not any(staging.holes or self.owner(staging.location.path.parent) for staging in download.stagings)
+        return not any(
+            staging.holes - self._spared or self.owner(staging.location.path.parent) for staging in download.stagings
+        )
 
     def require_same_approaches(self, staging: Staging) -> None:
         """Raise CopyFailed if a download differs from this host in the directories and links that lead to an inner copy or a mount.
@@ -135,6 +139,8 @@ class RestoreLayout:
 
     def _staging(self, download: Download, location: Location) -> Staging:
         holes = set(self._holes.get(location.path, ()))
+        if not download.is_optional:
+            holes.update(path for path in self._spared if location.path in path.parents)
         if location.is_network:
             holes.update(filter(os.path.isdir, (location.path / name for name in SERVER_ENTRIES)))
         return Staging(self._volumes, location, download.snapshot["snapshot"], holes)

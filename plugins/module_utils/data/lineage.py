@@ -21,6 +21,7 @@ from pathlib import Path
 from ..engine.storage import LocalData
 from ..host import mounts as mount_table
 from ..host.disk import replace_file
+from .identity import identity_of
 from .locations import Location, Volumes
 from .trees import mount_point_of
 
@@ -41,6 +42,8 @@ class Lineage:
     replaced: list[str] = dataclasses.field(default_factory=list)  #: the lineages that restores have set aside here
     mount: str = ""  #: the mount point above a path
     chosen: int = 0  #: when a restore or the user made this copy the current one, in seconds since 1970
+    directory: str = ""  #: the identity of a path (identity.py); empty before release 1.4.0
+    snapshot: str = ""  #: the ID of the snapshot that a restore has put here
 
     @property
     def data(self) -> LocalData:
@@ -48,22 +51,50 @@ class Lineage:
 
 
 def write_lineage(
-    volumes: Volumes, location: Location, lineage: str, *, is_restore: bool = False, is_chosen: bool = False
+    volumes: Volumes,
+    location: Location,
+    lineage: str,
+    *,
+    is_restore: bool = False,
+    is_chosen: bool = False,
+    snapshot: str = "",
+    until: float | None = None,
 ) -> None:
     """Record the lineage of existing data. Raises OSError.
 
     Args:
         is_restore: Note the previous lineage as replaced.
         is_chosen: Note this copy as the current one of its tasks, in place of any on another node.
+        snapshot: The ID of the snapshot that was restored.
+        until: The time of the newest backup that the data continues, in seconds since 1970. The default is now.
     """
-    before = _current(volumes.root, location)
-    chosen = int(time.time()) if is_chosen else 0
+    before = current_record(volumes.root, location)
+    file = lineage_file(volumes, location)
     if before and before.id == lineage and not (is_restore or is_chosen):
-        return
-    replaced = {*before.replaced, before.id} - {lineage} if before and (is_restore or before.id == lineage) else set()
-    record = Lineage(location.data.kind, location.data.source, lineage, sorted(replaced), _mount_of(location), chosen)
-    content = json.dumps({"version": _VERSION, **dataclasses.asdict(record)}).encode()
-    replace_record(lineage_file(volumes, location), content)
+        record = before
+    else:
+        inherits = before and (is_restore or before.id == lineage)
+        replaced = {*before.replaced, before.id} - {lineage} if before and inherits else set()
+        chosen = int(time.time()) if is_chosen else 0
+        data = location.data
+        record = Lineage(data.kind, data.source, lineage, sorted(replaced), chosen=chosen, snapshot=snapshot)
+    directory = "" if location.is_in_data_root else identity_of(location.path)
+    record = dataclasses.replace(record, mount=_mount_of(location), directory=directory)
+    if record != before:
+        replace_record(file, json.dumps({"version": _VERSION, **dataclasses.asdict(record)}).encode())
+    # Unlike a new file, a new time needs no free space, and leaves the volume's CreatedAt as it is.
+    with file.open("rb") as opened:
+        os.utime(file, None if until is None else (until, until))
+        os.fsync(opened.fileno())
+
+
+def vouched_until(volumes: Volumes, location: Location) -> int:
+    """The time up to which the data with a record continues all its backups, in nanoseconds since 1970.
+
+    A disk that was rolled back to a snapshot has an earlier time than the backups that were made since.
+    """
+    file = lineage_file(volumes, location)
+    return file.stat().st_mtime_ns if file.exists() else 0
 
 
 def lineage_file(volumes: Volumes, location: Location) -> Path:
@@ -90,7 +121,7 @@ def _mount_of(location: Location) -> str:
 
 def read_lineage(volumes: Volumes, location: Location) -> str:
     """The lineage of a volume or a path; empty if it has none."""
-    record = _current(volumes.root, location)
+    record = current_record(volumes.root, location)
     return record.id if record else ""
 
 
@@ -102,7 +133,8 @@ def read_lineages(root: Path) -> list[Lineage]:
     return _valid([*root.glob(f"{_OF_PATHS}/*.json"), *root.glob(f"volumes/*/{_OF_VOLUME}")])
 
 
-def _current(root: Path, location: Location) -> Lineage | None:
+def current_record(root: Path, location: Location) -> Lineage | None:
+    """The record of a volume or a path, if it has one."""
     if location.is_in_data_root:
         return _read(root / "volumes" / location.data.source / _OF_VOLUME)
     return next(iter(_valid(root.glob(f"{_OF_PATHS}/{_digest(str(location.data))}-*.json"))), None)
@@ -129,7 +161,14 @@ def _read(file: Path) -> Lineage | None:
             return None
         kind, source, identifier, mount = (str(fields[name]) for name in ("kind", "source", "id", "mount"))
         return Lineage(
-            kind, source, identifier, list(map(str, fields["replaced"])), mount, int(fields.get("chosen", 0))
+            kind,
+            source,
+            identifier,
+            list(map(str, fields["replaced"])),
+            mount,
+            int(fields.get("chosen", 0)),
+            str(fields.get("directory", "")),
+            str(fields.get("snapshot", "")),
         )
     except (FileNotFoundError, ValueError, TypeError, KeyError):
         return None

@@ -300,9 +300,9 @@ class DataRepository:
         restic = self._downloading().with_stall(self._stream_stall)
         restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{STREAM}"], output=target)
 
-    def read_all(self, snapshot: str, entry: str) -> None:
-        """Download and decrypt all content of a snapshot, and keep nothing. restic compares it with its hashes."""
-        self._downloading().run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{entry}"])
+    def read_all(self, snapshot: str, entry: str, output: t.IO[bytes] | None = None) -> None:
+        """Download and decrypt all content of a snapshot, which restic compares with its hashes. Only `output` gets it."""
+        self._downloading().run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{entry}"], output=output)
 
     def _downloading(self) -> ResticProgram:
         """The restic program with a progress display for a download.

@@ -17,6 +17,8 @@ from pathlib import Path
 
 from ..host.disk import replace_file
 from . import trees
+from .identity import identity_of
+from .shares import is_stalled, real_path
 
 _VERSION = 1
 #: In the data root (docs/reference/labels_and_host_files.md).
@@ -32,22 +34,27 @@ class RestoreRecords:
         self._failed: dict[str, list[str]] = {}  #: the holes of each path whose copy has failed
         #: Those among them that a restore has deferred, each with the ID of its snapshot. Release 1.2.0 recorded no ID.
         self._postponed: dict[str, str] = {}
+        #: The paths with other content than their copy, each with the `sources` that name it, and its `directory`.
+        self._undecided: dict[str, dict[str, t.Any]] = {}
         with contextlib.suppress(OSError, ValueError, TypeError, KeyError):
             stored = json.loads(self._file.read_bytes())
             if stored["version"] == _VERSION:
                 # One statement, so that a damaged file sets neither.
                 self._empty, self._failed = dict(stored["empty"]), dict(stored["failed"])
                 self._postponed = {**dict.fromkeys(stored.get("postponed", ()), ""), **stored.get("snapshots", {})}
+                self._undecided = dict(stored.get("undecided", {}))
 
     def has_data(self, path: Path) -> bool:
         """Whether a service that mounts this path finds its data."""
-        real = os.path.realpath(path)
+        if is_stalled(path):
+            return True
+        real = str(real_path(path))
         if real in self._empty and os.path.exists(real) and os.stat(real).st_ino == self._empty[real]:
             return True
         return trees.has_content(Path(real), set(map(Path, self._failed.get(real, ()))))
 
     def has_failed(self, path: Path) -> bool:
-        return os.path.realpath(path) in self._failed
+        return str(real_path(path)) in self._failed
 
     def awaits_data(self, path: Path) -> bool:
         """Whether the restore of a path has failed, and nobody has put data there since."""
@@ -66,9 +73,26 @@ class RestoreRecords:
         self.note_failed(path, ())
         self._postponed[str(path)] = snapshot
 
+    def note_undecided(self, path: Path, sources: t.Iterable[str]) -> None:
+        """Keep parked services away from content that is not known to be their data."""
+        self._undecided[str(path)] = {"sources": sorted(sources), "directory": identity_of(path)}
+
+    def is_undecided(self, path: Path) -> bool:
+        return str(path) in self._undecided
+
+    def is_same_undecided(self, path: Path) -> bool:
+        """Whether a path still has the directory that was found without proof, and not a disk that was attached since."""
+        return self.is_undecided(path) and self._undecided[str(path)]["directory"] == identity_of(path)
+
+    @property
+    def undecided_sources(self) -> list[str]:
+        """The names and paths under which services mount undecided content."""
+        return sorted({source for entry in self._undecided.values() for source in entry["sources"]})
+
     def note_given_up(self, path: Path) -> None:
-        """Let whatever is written to a postponed path count as its data."""
+        """Let whatever is written to a postponed or undecided path count as its data."""
         self._postponed.pop(str(path), None)
+        self._undecided.pop(str(path), None)
 
     def awaited_snapshot(self, path: Path) -> str:
         """The ID of the snapshot that was postponed for a path; empty if none is recorded."""
@@ -79,11 +103,13 @@ class RestoreRecords:
 
     def save(self) -> None:
         """Write the records to disk. The caller holds the data lock. Raises OSError."""
-        if self._empty or self._failed:
+        if self._empty or self._failed or self._undecided:
             record = {"version": _VERSION, "empty": self._empty, "failed": self._failed}
             if self._postponed:
                 record["postponed"] = sorted(self._postponed)
                 record["snapshots"] = self._postponed
+            if self._undecided:
+                record["undecided"] = self._undecided
             replace_file(self._file, json.dumps(record).encode())
         else:
             trees.remove_tree(self._file)
@@ -91,4 +117,4 @@ class RestoreRecords:
     def _forget(self, path: Path) -> None:
         self._empty.pop(str(path), None)
         self._failed.pop(str(path), None)
-        self._postponed.pop(str(path), None)
+        self.note_given_up(path)

@@ -65,6 +65,7 @@ class HostStorage:
     #: Its local volumes, and the paths that were requested, are bound by a task's container or have a lineage.
     copies: t.Sequence[DataCopy] = ()
     guarded: t.Sequence[str] = ()  #: the volumes that cannot be mounted until a restore brings their data
+    undecided: t.Sequence[str] = ()  #: the volumes and paths on which a restore has found other content than their copy
 
     @classmethod
     def from_facts(cls, facts: Json) -> HostStorage:
@@ -107,6 +108,9 @@ class HostStorage:
         if copy is not None:
             return data.kind == "volume" or not copy.is_empty
         return False if data.kind == "volume" and "{{" not in data.source else None
+
+    def is_undecided(self, data: LocalData) -> bool:
+        return posixpath.normpath(data.source) in self.undecided
 
     def is_shared(self, data: LocalData) -> bool:
         return is_named(data.source, self.shared)

@@ -11,6 +11,27 @@ import typing as t
 from ..engine.host_storage import HostStorage
 from .steps import Step
 
+#: `survived`: it continues the backed-up data. `restored`: an earlier run has restored it. `identical`: it has all
+#: files of the copy. `chosen`: the user keeps it. Empty: no proof was asked for.
+KeptBecause = t.Literal["", "survived", "restored", "identical", "chosen"]
+
+
+@dataclasses.dataclass(frozen=True)
+class ContentSummary:
+    files: int | None  #: regular files; None for a dump
+    size: int  #: their bytes
+    newest: str  #: when the newest was modified; empty without files
+
+
+@dataclasses.dataclass(frozen=True)
+class OtherContent:
+    """Content at a destination that is not known to continue the backed-up data."""
+
+    present: ContentSummary
+    backup: ContentSummary
+    containers: list[str] = dataclasses.field(default_factory=list)  #: the names of those that use it
+    can_wait: bool = False  #: whether its snapshot can be postponed until the services of these containers are stopped
+
 
 @dataclasses.dataclass(frozen=True)
 class RestoredData:
@@ -28,6 +49,8 @@ class RestoredData:
     was_postponed: bool = False  #: by an earlier call
     #: The containers because of which a postponed copy has failed. Its download is complete, and is kept.
     used_by: list[str] = dataclasses.field(default_factory=list)
+    kept_because: KeptBecause = ""
+    other_content: OtherContent | None = None
 
 
 @dataclasses.dataclass(frozen=True)

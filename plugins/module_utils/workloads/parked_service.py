@@ -131,6 +131,9 @@ class ParkedService:
         if self._has_old_container(slot):
             return SlotStatus(slot, SlotState.WAITING, "its previous container is still running")
         home = self._home(slot)
+        if home and home.id in self.hosts and any(map(self.hosts[home.id].is_undecided, self.data(slot))):
+            reason = f"{home.hostname} has other content there. Repeat the restore, which shows how to choose"
+            return SlotStatus(slot, SlotState.WAITING, reason, (home.id,))
         if home is None or home.id not in self._eligible:
             if self.workloads.policy.allow_empty:
                 return dataclasses.replace(self._anywhere(slot, standby), is_empty=True)

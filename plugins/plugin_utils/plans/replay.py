@@ -132,7 +132,7 @@ def ask(play: Play) -> Preview:
     """List what will be restored, created, changed and left out, and ask for confirmation."""
     preview = _preview(play)
     data = play.required("plan", RecreationPlan).data
-    checked = data.checked(play)
+    checked = data.checked(play, "replay")
     preview.lines = [*checked.lines, *preview.lines]
     preview.failures = [*preview.failures, *checked.failures]
     if data.has_work(play):
@@ -147,7 +147,7 @@ def ask(play: Play) -> Preview:
 @PLANNER.phase(required=["__swarm_plan", "__swarm_data_restored"])
 def data_restored(play: Play) -> DataRestored:
     """Report the restored data. A host that fails ends the run; a single copy that fails holds back its services."""
-    return play.required("plan", RecreationPlan).data.restored(play)
+    return play.required("plan", RecreationPlan).data.restored(play, "replay")
 
 
 def _preview(play: Play) -> Preview:

@@ -11,7 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, PointNode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan, DataRestored
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
@@ -63,7 +63,8 @@ def unstarted(play: Play, data: DataPlan) -> list[str]:
     """A failure for each service that stays parked although the restore has brought data of it."""
     result = play.outcome("unparked", UnparkResult).value
     restored = {(steps.hostname, name) for steps in data.hosts.values() for name in steps.origins}
-    waiting = result.waiting if result else ()
+    held_back = (play.outcome("data_outcome", DataRestored).value or DataRestored()).held_back
+    waiting = [task for task in result.waiting if f"service/{task.service}" not in held_back] if result else []
     failures = []
     for task in waiting:
         if any((task.node, name) in restored for name in task.data):

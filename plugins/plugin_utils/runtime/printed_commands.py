@@ -56,7 +56,9 @@ _CONTROLLER_SETTINGS = ("swarm_escrow_file", "swarm_escrow_program", "swarm_data
 _HOST_SETTINGS = ("swarm_engine_service", "swarm_backup_directory")
 _PLAIN = re.compile(r"[\w./~-]+")
 #: What the user has allowed or requested for one run must not pass to another.
-_CONSENT = re.compile(r"_(confirmed|cancel|undo|in_place|replace_state|give_up|remedy|rerun_jobs|all_series)$|_allow_")
+_CONSENT = re.compile(
+    r"_(confirmed|cancel|undo|in_place|replace_state|give_up|remedy|rerun_jobs|all_series|take_backup|keep_content)$|_allow_"
+)
 #: The playbooks whose own variables are lasting settings of a site.
 _ROUTINE = frozenset({"backup", "backup_data", "health", "prepare", "verify_backup"})
 

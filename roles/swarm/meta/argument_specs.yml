@@ -322,6 +322,20 @@ argument_specs:
             for a single run.
         type: dict
         default: {}
+      swarm_data_take_backup:
+        description:
+          - The data for which C(restore) and C(replay) take the backup if a host has other content in its place. That
+            content is set aside. Entries are V(all), services, stacks, volumes or paths. Data that has provably
+            survived always stays. Set it with C(-e) for a single run.
+        type: list
+        elements: str
+        default: []
+      swarm_data_keep_content:
+        description:
+          - Like O(swarm_data_take_backup), for the data whose other content stays instead of the backup.
+        type: list
+        elements: str
+        default: []
       swarm_data_points:
         description:
           - Restore some of the data from another recovery point, such as V(service/db=20260131T020304Z). Keys are

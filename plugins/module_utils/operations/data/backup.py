@@ -14,6 +14,8 @@ from pathlib import Path
 
 from ...data import partial_trees, trees
 from ...data.docker_command import DockerCommand
+from ...data.entries import sample_last_change
+from ...data.identity import identities_in
 from ...data.image_archive import lacks_layers
 from ...data.lineage import write_lineage
 from ...data.locations import Location, Volumes
@@ -23,6 +25,7 @@ from ...data.optional_paths import why_unfit
 from ...data.parent_directories import describe_parents
 from ...data.private import PrivatePlaces, stray_secret
 from ...data.repository import STREAM, DataSnapshot
+from ...data.restore_records import RestoreRecords
 from ...data.scripts import ENDING_TIME
 from ...data.selinux import label_of
 from ...data.streams import store_chunks
@@ -34,7 +37,7 @@ from ...host.background import run_in_background
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room
 from ...module import Host
-from ...moment import moment_text
+from ...moment import moment, moment_text
 from ...parsing.excludes import Excludes
 from ...results.data_backup import DataBackupResult, StoredData, StoredImage
 from ...results.steps import steps_taken
@@ -364,11 +367,17 @@ class DataBackup:
                 parents=describe_parents(location),
                 selinux_label=label_of(location.path),
                 files=None if method == "dump" else snapshot.files,
+                directories=identities_in(location.path),
+                last_change=min(sample_last_change(location.path, item.excludes), int(moment(created))),
             )
             self._result.stored.append(stored)
         for item in items:
             if item.lineage:
                 write_lineage(self._volumes, item.location, item.lineage, is_chosen=item.is_chosen)
+            if item.is_chosen:  # the user has given up the data that a restore would have put here
+                records = RestoreRecords(self._volumes.root)
+                records.note_given_up(item.location.path)
+                records.save()
 
 
 @contextlib.contextmanager

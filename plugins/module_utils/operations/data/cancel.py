@@ -106,7 +106,8 @@ def stop_awaiting(volumes: Volumes, locations: t.Sequence[Location]) -> None:
 
 def _is_awaited(volumes: Volumes, location: Location) -> bool:
     guard = guard_of(volumes, location)
-    return bool(guard and guard.is_set) or RestoreRecords(volumes.root).is_postponed(location.path)
+    records = RestoreRecords(volumes.root)
+    return bool(guard and guard.is_set) or records.is_postponed(location.path) or records.is_undecided(location.path)
 
 
 CANCEL_STEPS: dict[str, t.Callable[[Host], DataRestoreResult]] = {

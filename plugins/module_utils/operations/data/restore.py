@@ -5,18 +5,22 @@
 
 from __future__ import annotations
 
+import dataclasses
+import functools
 import os
-import shlex
 import typing as t
 from pathlib import Path
 
 from ...data import network
 from ...data.failures import is_interruption
 from ...data.layout import Download, RestoreDestination, RestoreLayout
-from ...data.lineage import write_lineage
+from ...data.lineage import lineage_file, read_lineage, replace_record, write_lineage
 from ...data.locations import Volumes, name_of
 from ...data.lock import hold_data_lock
+from ...data.login_files import find_login_files, keep_login_permissions
+from ...data.missing_files import add_missing_files
 from ...data.restore_records import RestoreRecords
+from ...data.shares import is_stalled, real_path
 from ...data.staging import Staging
 from ...data.volume_guard import guard_of
 from ...data.workspace import Workspace
@@ -24,6 +28,7 @@ from ...encoding import Json
 from ...errors import CopyFailed, Refused, SwarmError
 from ...host.critical import ended_with_controller, uninterrupted
 from ...module import Host
+from ...moment import moment
 from ...results.data_restore import DataRestoreResult, RestoredData
 from ...results.steps import steps_taken
 from ...severity import warning
@@ -33,7 +38,9 @@ from .download import Downloader, images_by_name, require_same_ids
 from .in_place import Overwrite, obstacle_of, undo_snapshots, undo_tags
 from .release import await_release
 from .restore_checks import DataRestoreChecks, require_movable, require_unused, unfinished_moves
+from .restore_choice import RestoreChoice
 from .staged_download import StagedDownloads, disk_errors
+from .survival import SurvivalProofs
 
 _ATTEMPTED = "restore data on this node"
 
@@ -68,15 +75,10 @@ class _DataRestore:
         snapshots = host.params["snapshots"]
         if host.params["undo"]:
             snapshots = undo_snapshots(host, self._downloader.repository)
-        self._layout = RestoreLayout(self._volumes, snapshots)
+        self._login_files = find_login_files()
+        self._layout = RestoreLayout(self._volumes, snapshots, () if host.params["in_place"] else self._login_files)
         self._records = RestoreRecords(self._volumes.root)
-        self._awaited = {
-            destination
-            for destination in self._layout.destinations
-            if self._records.is_postponed(destination.location.path) and not destination.staging.is_in_place
-        }
-        #: The places that were empty when their snapshot was postponed. What they have now is no surviving data.
-        self._reserved = {destination.staging for destination in self._awaited if self._is_reserved(destination)}
+        self._proofs = SurvivalProofs(self._volumes, self._layout, self._records, self._downloader)
         self._checks = DataRestoreChecks(host, self._volumes, self._downloader, self._layout)
         self._replaces = host.params["existing"] == "set_aside"
         #: The downloads that will be put in place, each with the parts that are not kept. One that fails is taken out.
@@ -84,6 +86,8 @@ class _DataRestore:
         self._named_images = images_by_name(host.params["images"])
         #: The images that the engine lacks, by name. One that fails is taken out.
         self._images: dict[str, Json] = {}
+        #: Why an image of another architecture is left out, by name. Swarm may still pull it, with the service's login.
+        self._foreign_images: dict[str, str] = {}
         #: Why a download, or an image by its name, has failed.
         self._problems: dict[Download | str, SwarmError] = {}
         self._overwrites: dict[Download, Overwrite] = {}
@@ -91,19 +95,17 @@ class _DataRestore:
         #: The names of the containers that keep a postponed download from being moved into place.
         self._used_by: dict[Download, list[str]] = {}
 
-    def _is_reserved(self, destination: RestoreDestination) -> bool:
-        """Whether this very snapshot was postponed. After another disaster, the data of the place may be the newest."""
-        is_recorded = (
-            self._records.awaited_snapshot(destination.location.path) == destination.download.snapshot["snapshot"]
-        )
-        return is_recorded or destination.staging.is_partial or destination.staging.is_ready
+    @functools.cached_property
+    def _choice(self) -> RestoreChoice:
+        in_use = self._checks.users(part for download in self._layout.downloads for part in download.parts)
+        return RestoreChoice(self._params, self._layout, self._records, self._proofs, in_use)
 
     def run(self) -> DataRestoreResult:
         state = self._params["state"]
         if state == "cleaned":
             return DataRestoreResult(changed=self._clean(self._layout.downloads))
         self._choose()
-        stray_notes = list(self._stray_notes())
+        unrecorded = self._unrecorded()
         with self._steps.step("check"):
             self._check_optional()
             self._check()
@@ -123,20 +125,22 @@ class _DataRestore:
         if is_moving:
             self._hold_back_used()
             self._put_in_place()
+            self._record_lineages(unrecorded)
             self._record()
         result = DataRestoreResult(
-            data=[self._outcome(destination, replaced) for destination in self._layout.destinations],
+            data=[self._explained_outcome(destination, replaced) for destination in self._layout.destinations],
             images=list(self._images),
             steps=steps_taken(self._steps),
-            changed=bool(self._wanted or self._images or unregistered),
+            changed=bool(self._wanted or self._images or unregistered or unrecorded),
             failed_images=self._image_problems(optional=False),
-            skipped_images=self._image_problems(optional=True),
+            skipped_images={**self._image_problems(optional=True), **self._foreign_images},
             missing_paths=self._missing_paths(),
             notes=[
                 *(note for download in self._wanted for note in self._mount_notes(download, replaced)),
                 *self._in_place_notes(replaced),
                 *self._guard_notes(),
-                *stray_notes,
+                *self._login_notes(),
+                *self._choice.notes,
             ],
         )
         if is_moving and not self._params["resume"]:
@@ -174,35 +178,11 @@ class _DataRestore:
     def _pending_overwrites(self) -> list[Overwrite]:
         return [self._overwrites[download] for download in self._missing if download in self._overwrites]
 
-    def _may_replace(self, staging: Staging) -> bool:
-        return self._replaces or staging in self._reserved
-
     def _choose(self) -> None:
         """Decide which data is kept, and which images are loaded."""
-        in_use = self._checks.users(part for download in self._layout.downloads for part in download.parts)
-
-        def is_occupied(staging: Staging) -> bool:
-            return (
-                not self._may_replace(staging)
-                and not staging.is_half_moved
-                and (staging in in_use or staging.has_content)
-            )
-
-        for download in self._layout.downloads:
-            if download.is_optional:
-                if self._is_absent(download, in_use):
-                    self._wanted[download] = download.stagings
-                continue
-            stagings = [*download.stagings, *(mount for mount in download.mounts if not is_occupied(mount))]
-            deciding = stagings
-            if all(staging.is_ready for staging in stagings):  # what an interrupted run has moved has not survived
-                deciding = [staging for staging in stagings if not staging.is_in_place] or stagings
-            # The volumes of a dump belong together.
-            if any(staging.is_half_moved for staging in stagings) or not any(map(is_occupied, deciding)):
-                if download.snapshot["snapshot"] in self._params["postponed"] and self._layout.stands_alone(download):
-                    self._postponed.add(download)
-                else:
-                    self._wanted[download] = stagings
+        self._wanted.update(self._choice.wanted)
+        self._postponed.update(self._choice.postponed)
+        self._problems.update(self._choice.problems.items())
         if self._params["in_place"] and self._replaces:
             self._choose_overwrites()
         if self._volumes.is_engine_up:
@@ -215,22 +195,20 @@ class _DataRestore:
             if image["optional"] and self._params["state"] in ("saved", "moved"):
                 continue
             if self._downloader.lacks(image) or (image["id"] in of_dumps and not self._downloader.present_id(image)):
-                self._images[name] = image
+                self._add_image(name, image)
+
+    def _add_image(self, name: str, image: Json) -> None:
+        obstacle = self._downloader.architecture_obstacle(image)
+        if obstacle is None:
+            self._images[name] = image
+        elif image["optional"] or self._params["keep_going"]:
+            self._foreign_images[name] = str(obstacle)
+        else:
+            self._problems[name] = obstacle
 
     @property
     def _required_images(self) -> dict[str, Json]:
         return {name: image for name, image in self._images.items() if not image["optional"]}
-
-    def _is_absent(self, download: Download, in_use: t.Container[Staging]) -> bool:
-        """Whether this host lacks an optional copy. In a running swarm, an empty file may be what its owner wants."""
-        staging = download.stagings[0]
-        if not os.path.lexists(staging.location.path) or staging.is_half_moved:
-            return True
-        if self._replaces and staging.is_in_place:
-            return bool(self._params["resume"])
-        if self._replaces:  # the download of an inner copy has created the directory
-            return bool(staging.holes) and staging.is_ready and not staging.has_content
-        return bool(download.snapshot["data"][0]["size"]) and not (staging.has_content or staging in in_use)
 
     def _choose_overwrites(self) -> None:
         """Choose the copies to restore in place.
@@ -274,7 +252,7 @@ class _DataRestore:
             names = ", ".join(map(str, self._wanted))
             raise Refused(f"restore {names}", "the engine of this host is down", self._checks.start_remedy())
         obstacles = Obstacles(_ATTEMPTED)
-        unreserved = [staging for staging in self._exclusive if self._replaces or staging not in self._reserved]
+        unreserved = [staging for staging in self._exclusive if self._replaces or staging not in self._choice.reserved]
         obstacles.add(*self._checks.in_use(unreserved))
         for download in missing:
             obstacles.add(*unfinished_moves(download, is_in_place=download in self._overwrites))
@@ -291,6 +269,7 @@ class _DataRestore:
             try:
                 for staging in self._wanted[download]:
                     require_movable(staging)
+                    self._require_no_login_file(staging)
                 self._checks.require_image(download, coming=self._images.values())
             except Refused as error:
                 self._fail(download, error)
@@ -306,6 +285,11 @@ class _DataRestore:
             self._fit_optional_images(reused)
         if obstacles:
             raise obstacles.error()
+
+    def _require_no_login_file(self, staging: Staging) -> None:
+        if staging.location.path in self._login_files and not self._replaces and staging in self._exclusive:
+            remedy = "Keep its content, and get what it lacks with quorate.swarm.restore_files"
+            raise Refused(f"replace {staging.location}", "Ansible needs it to log in", remedy)
 
     def _fit_optional_images(self, reused: t.Mapping[Download, int]) -> None:
         """Leave out the optional images that would take the space of anything else."""
@@ -412,7 +396,7 @@ class _DataRestore:
 
     def _hold_back_used(self) -> None:
         """Keep a postponed download if a deployment has started a container on its place."""
-        in_use = {} if self._replaces else self._checks.users(self._reserved)
+        in_use = {} if self._replaces else self._checks.users(self._choice.reserved)
         for download, stagings in list(self._wanted.items()):
             names = sorted({name_of(container) for staging in stagings for container in in_use.get(staging, ())})
             if names:
@@ -424,12 +408,17 @@ class _DataRestore:
 
     def _put_in_place(self) -> None:
         exclusive = self._exclusive
+        additions = {download.stagings[0] for download in self._choice.additions}
         require_unused(self._volumes, exclusive, replaces=self._replaces, timeout=self._params["wait_timeout"])
         with self._steps.step("move into place"), uninterrupted():
             for staging in sorted(self._stagings, key=lambda staging: staging.location.path):  # an outer one first
                 if staging in exclusive:  # a deployment is quick
                     require_unused(self._volumes, [staging], replaces=self._replaces, timeout=0)
-                staging.put_in_place()
+                if staging in additions:
+                    add_missing_files(staging)
+                else:
+                    keep_login_permissions(staging, self._login_files)
+                    staging.put_in_place()
 
     def _unregistered(self) -> list[RestoreDestination]:
         """The volumes that the engine lacks although their data is there, such as one that is bound to a surviving disk."""
@@ -448,34 +437,76 @@ class _DataRestore:
                 found.append(destination)
         return found
 
-    def _record(self) -> None:
-        """Let the engine, later backups and the release of parked services know which data is in place."""
+    def _unrecorded(self) -> list[RestoreDestination]:
+        """The destinations whose content is kept, although the records of this host do not count it as their data."""
+        found = []
+        for destination in self._layout.destinations:
+            path = destination.location.path
+            if destination.download in self._choice.kept and destination.given["lineage"] and path.exists():
+                is_held_back = self._records.is_undecided(path) or self._records.is_postponed(path)
+                if is_held_back or not self._proofs.by_record(destination):
+                    found.append(destination)
+        return found
+
+    def _is_undecided(self, destination: RestoreDestination) -> bool:
+        """Whether a destination is left with content that has neither a proof nor the user's consent."""
+        is_unread = destination.download in self._choice.problems and not destination.download.is_optional
+        return (is_unread or destination in self._choice.other_content) and not destination.staging.is_in_place
+
+    def _record_lineages(self, unrecorded: t.Container[RestoreDestination]) -> None:
+        """Let the engine and later backups know which data is in place."""
         for destination in self._unregistered():
             location = destination.location
             self._volumes.create(location.data.source, labels=location.labels, options=location.options)
         for destination in self._layout.destinations:
-            if (
-                destination.given["lineage"]
-                and destination.download not in self._problems
-                and destination.staging.is_in_place
-            ):
-                lineage = destination.given["lineage"]
-                is_chosen = destination.given["chosen"]
-                write_lineage(self._volumes, destination.location, lineage, is_restore=True, is_chosen=is_chosen)
+            given = destination.given
+            location = destination.location
+            if not given["lineage"]:
+                continue
+            if destination.download not in self._problems and destination.staging.is_in_place:
+                write_lineage(
+                    self._volumes,
+                    location,
+                    given["lineage"],
+                    is_restore=True,
+                    is_chosen=given["chosen"],
+                    snapshot=destination.requested.snapshot["snapshot"],
+                    # Whoever replaces data on purpose gives up its newer backups.
+                    until=moment(given["created"]) if given["created"] and not self._replaces else None,
+                )
+            elif destination in unrecorded:
+                write_lineage(self._volumes, location, given["lineage"], is_restore=True, is_chosen=given["chosen"])
+            elif self._is_undecided(destination) and read_lineage(self._volumes, location) == given["lineage"]:
+                replace_record(lineage_file(self._volumes, location), None)  # the next backup would vouch for it
+
+    def _record(self) -> None:
+        """Let the release of parked services know which data is in place."""
         records = self._records
         paths = [destination.location.path for destination in self._layout.destinations]
-        for path in (*paths, *(Path(os.path.realpath(path)) for path in self._params["required_paths"])):
+        for path in (*paths, *map(real_path, self._params["required_paths"])):
             download, staging = self._layout.owner(path) or (None, None)
             if download is not None and download in self._postponed:
                 records.note_postponed(path, download.snapshot["snapshot"])
+            elif download in self._choice.kept:
+                records.note_complete(path)
             elif records.is_postponed(path) and not (staging is not None and staging.is_in_place):
                 continue
             elif staging is not None and download in self._problems:
                 records.note_failed(path, staging.holes)
             elif staging is not None and (staging.is_in_place or staging.has_content):
                 records.note_complete(path)
+        for destination in filter(self._is_undecided, self._layout.destinations):
+            records.note_undecided(destination.location.path, self._sources_of(destination.staging))
         records.save()
         self._update_guards()
+
+    def _sources_of(self, staging: Staging) -> set[str]:
+        """The names and paths under which services mount a place, or a part of it."""
+        sources = {path for path in self._params["required_paths"] if staging.covers(real_path(path))}
+        for destination in self._layout.destinations:
+            if destination.staging is staging:
+                sources.add(destination.location.data.source)
+        return sources
 
     def _update_guards(self) -> None:
         """Make the volumes that await their data unmountable. A volume in use is left to _hold_back_used()."""
@@ -483,7 +514,7 @@ class _DataRestore:
         for destination in self._layout.destinations:
             location = destination.location
             guard = guard_of(self._volumes, location)
-            if guard and destination.staging.is_in_place:
+            if guard and (destination.staging.is_in_place or destination.download in self._choice.kept):
                 guard.lift()
             elif guard and destination.download in self._postponed and destination.staging not in in_use:
                 if not self._volumes.exists(location.data.source):
@@ -493,22 +524,15 @@ class _DataRestore:
     @property
     def _occupied(self) -> list[RestoreDestination]:
         """The destinations that were used while they awaited another snapshot, or one that is not recorded."""
-        chosen = {*self._wanted, *self._problems, *self._postponed}
-        return [destination for destination in self._awaited if destination.download not in chosen]
+        chosen = {*self._wanted, *self._problems, *self._postponed, *self._choice.kept}
+        return [destination for destination in self._choice.awaited if destination.download not in chosen]
 
-    def _stray_notes(self) -> t.Iterator[str]:
-        """Name the data that is kept although it has not survived, because an earlier run failed to restore it."""
-        for destination in self._layout.destinations:
-            is_kept = destination.download not in {*self._wanted, *self._postponed} and destination not in self._awaited
-            path = destination.location.path
-            if is_kept and self._records.has_failed(path) and self._records.has_data(path):
-                data = destination.location.data
-                name = shlex.quote(data.selector)
-                yield (
-                    warning(
-                        f"{data} was written after its restore had failed, so its copy is NOT restored. To replace the "
-                        f"new content, run: ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
-                    )
+    def _login_notes(self) -> t.Iterator[str]:
+        for staging in self._stagings:
+            if spared := ", ".join(map(str, sorted(self._login_files & staging.holes))):
+                yield warning(
+                    f"In {staging.location}, Ansible needs {spared}. These stay as they are, and so do the owners and modes "
+                    "of the directories above them. quorate.swarm.restore_files fetches their backed-up versions."
                 )
 
     def _guard_notes(self) -> t.Iterator[str]:
@@ -523,7 +547,16 @@ class _DataRestore:
     def _has_previous_data(self, staging: Staging) -> bool:
         if staging.is_in_place and self._params["resume"]:
             return bool(staging.set_aside)
-        return self._may_replace(staging) and (staging.has_content or (staging.is_ready and bool(staging.set_aside)))
+        return self._choice.may_replace(staging) and (
+            staging.has_content or (staging.is_ready and bool(staging.set_aside))
+        )
+
+    def _explained_outcome(self, destination: RestoreDestination, replaced: t.Container[Staging]) -> RestoredData:
+        return dataclasses.replace(
+            self._outcome(destination, replaced),
+            kept_because=self._choice.kept.get(destination.download, ""),
+            other_content=self._choice.other_content.get(destination),
+        )
 
     def _outcome(self, destination: RestoreDestination, replaced: t.Container[Staging]) -> RestoredData:
         data = destination.location.data
@@ -538,13 +571,15 @@ class _DataRestore:
         if overwrite := self._overwrites.get(destination.download):
             return RestoredData(data.kind, data.source, "overwritten", set_aside, undo=overwrite.undo_id)
         if destination.download not in self._wanted:
-            return RestoredData(data.kind, data.source, "kept", set_aside, was_postponed=destination in self._awaited)
+            return RestoredData(
+                data.kind, data.source, "kept", set_aside, was_postponed=destination in self._choice.awaited
+            )
         return RestoredData(
             data.kind,
             data.source,
             "replaced" if staging in replaced else "restored",
             set_aside,
-            was_postponed=destination in self._awaited,
+            was_postponed=destination in self._choice.awaited,
         )
 
     def _in_place_notes(self, replaced: t.Container[Staging]) -> t.Iterator[str]:
@@ -592,10 +627,10 @@ class _DataRestore:
     @staticmethod
     def _will_exist(given: str, pending: t.Mapping[Path, Staging]) -> bool:
         """A path inside a copy that has not been downloaded is taken to be a part of it."""
-        path = Path(os.path.realpath(given))
+        path = real_path(given)
         staging = next((pending[directory] for directory in (path, *path.parents) if directory in pending), None)
         if staging is None or not staging.covers(path):
-            return path.exists() or any(path in pending_path.parents for pending_path in pending)
+            return is_stalled(path) or path.exists() or any(path in pending_path.parents for pending_path in pending)
         is_known = staging.is_ready and not staging.is_half_moved
         return (
             not is_known or os.path.lexists(staging.staged(path)) or any(path in hole.parents for hole in staging.holes)

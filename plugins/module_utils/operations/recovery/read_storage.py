@@ -51,6 +51,7 @@ def storage_of(engine: Engine, root: Path, paths: t.Iterable[str] = ()) -> HostS
             tasks=list(_stored_containers(root)),
             copies=read_copies(root, plain, paths, ()),
             guarded=guarded_volumes(root),
+            undecided=records.undecided_sources,
         )
     listed = [
         volume
@@ -70,6 +71,7 @@ def storage_of(engine: Engine, root: Path, paths: t.Iterable[str] = ()) -> HostS
         containers=engine.plain_containers(),
         copies=read_copies(root, contents, [*paths, *_bound_by_tasks(containers)], shared),
         guarded=guarded_volumes(root),
+        undecided=records.undecided_sources,
     )
 
 

@@ -93,6 +93,14 @@ class LateData:
             missing = {result.source: result for result in checked.data if result.action in ("restored", "replaced")}
             ordinary = (snapshot for snapshot in steps.snapshots if not snapshot.optional)
             wanted = [step for step in ordinary if _has_only(step, missing)]
+            used = {
+                source for source, result in missing.items() if result.other_content and result.other_content.containers
+            }
+            in_use = [step for step in wanted if _has_only(step, used)]
+            wanted = [step for step in wanted if step not in in_use]
+            if in_use:  # only a running swarm can stop their services
+                late._add(host, manager, steps, in_use)
+                late.lines.append(f"{host}: the services that use {_label(in_use)} will be stopped for its restore")
             if guarded_mounts is None:
                 postponed = {source for source, result in missing.items() if result.was_postponed}
                 may_wait = [step for step in wanted if _has_only(step, postponed)]

@@ -37,7 +37,7 @@ def copies_of_strayed_services(
         if not uses:
             continue
         copy = hosts[target.host].copy_of(target.data) if target.host in hosts else None
-        if copy is None or copy.is_empty:
+        if copy is None or copy.is_empty or not copy.lineage:
             copy = DataCopy(target.data.kind, target.source, filled=created, lineage=target.copy.lineage)
         tasks = sorted({f"{use.service}.{slot}" for use in uses for slot in use.slots})
         if tasks and target.is_current and copy.lineage == target.copy.lineage:

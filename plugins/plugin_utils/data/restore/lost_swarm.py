@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.left_da
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_data import DataMovedSinceBackup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import older_dump_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import OptionalTargets
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import ContentChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
     Environments,
     HostSteps,
@@ -59,6 +60,7 @@ class DataPlan:
     outdated: dict[str, list[DataCopy]] = dataclasses.field(default_factory=dict)  #: see DataMovedSinceBackup
     strayed: dict[str, list[DataCopy]] = dataclasses.field(default_factory=dict)  #: see left_data.py
     without_image: list[str] = dataclasses.field(default_factory=list)  #: the services whose local image is not saved
+    cluster_id: str = ""  #: of the recovery point
 
     @classmethod
     def of(
@@ -80,7 +82,7 @@ class DataPlan:
         copies = [copy for copy in wanted if not (copy.is_network or copy.is_optional)]
         images: list[SavedImage] = [image for image in point.images if is_wanted(image.services)]
         choice = CopyChoice(point, play.shared.swarm_data_from)
-        plan = cls()
+        plan = cls(cluster_id=point.cluster_id)
         targets = choice.resolved(succession.targets(point, copies, node_ids), _ATTEMPTED)
         targets = plan._without_refused(play, point, targets, environments)
         storage = {host: info.facts.storage for host, info in play.infos.items() if info.facts.storage}
@@ -92,6 +94,7 @@ class DataPlan:
         plan.strayed = copies_of_strayed_services(chosen, moved.targets, {**of_nodes, **storage})
         optional = OptionalTargets(point, succession, node_ids, choice, targets)
         targets = [*moved.targets, *optional.in_lost_swarm([copy for copy in wanted if copy.is_optional])]
+        targets = _with_choices(play, point, targets)
         plan.hosts = restoring.host_steps(
             play, point, targets, succession.image_hosts(images), _ATTEMPTED, environments
         )
@@ -178,19 +181,20 @@ class DataPlan:
             copies=[*storage.copies, *self.outdated.get(host, ()), *self.strayed.get(host, ())],
         )
 
-    def checked(self, play: Play) -> Plan:
+    def checked(self, play: Play, operation: str = "restore") -> Plan:
         """The plan's lines and obstacles, from the dry run of roles/swarm/tasks/data/check.yml."""
         found = restoring.describe(play, "data_checked", self.hosts, is_done=False)
         lines = [*self.lines, *found.lines, *(warning(text) for text in (*self.refusals, *found.problems))]
         if self.refusals or found.problems:
             lines.append(warning("everything else will be restored, and the run will then fail"))
+        lines += ContentChoice(play).offers(found.undecided, operation, self.cluster_id, is_done=False)
         return Plan(lines=lines, failures=found.failures)
 
     def has_work(self, play: Play) -> bool:
         """Whether the dry run has found anything to restore."""
         return bool(self.refusals) or (bool(self.hosts) and restoring.has_work(play, "data_checked"))
 
-    def restored(self, play: Play) -> DataRestored:
+    def restored(self, play: Play, operation: str = "restore") -> DataRestored:
         """The outcome of roles/swarm/tasks/data/restore.yml."""
         found = restoring.describe(play, "data_restored", self.hosts, is_done=True)
         if found.failures:
@@ -198,15 +202,40 @@ class DataPlan:
         problems = [*self.refusals, *found.problems]
         names = sorted({*self.refused_services, *found.without_data})
         lines = [*found.lines, *(warning(text) for text in problems)]
-        if names:
+        waiting = sorted({name for undecided in found.undecided for name in undecided.services})
+        if waiting:
             problems.append(
-                f"{', '.join(names)} will not start on empty data, unless it is a global service that the swarm already "
+                f"{', '.join(waiting)} will not start on that content, unless it runs already, only reads it, or is a "
+                "global service that the swarm already has."
+            )
+        problems += ContentChoice(play).offers(found.undecided, operation, self.cluster_id, is_done=True)
+        if failed := [name for name in names if name not in waiting]:
+            problems.append(
+                f"{', '.join(failed)} will not start on empty data, unless it is a global service that the swarm already "
                 "has. Correct the cause, and run the same command again: what was restored stays."
             )
         held_back = [f"service/{name}" for name in names]
         return DataRestored(
             lines=lines, failures=found.failures, problems=problems, held_back=held_back, older=found.older
         )
+
+
+def _with_choices(play: Play, point: Point, targets: t.Sequence[RestoreTarget]) -> list[RestoreTarget]:
+    """Let each host prove the content that it has, and tell it what the user wants done with any other."""
+    choice = ContentChoice(play)
+    recorded = {known.lineage for known in point.ledger.data if known.is_marked} if point.ledger else set()
+    by_snapshot = collections.defaultdict(list)
+    for target in targets:
+        by_snapshot[target.host, target.copy.snapshot].append(target)
+    chosen = []
+    for target in targets:
+        together = by_snapshot[target.host, target.copy.snapshot]
+        services = {use.service for part in together for use in part.copy.uses}
+        option = "fail" if target.is_optional else choice.option_for(point, [part.data for part in together], services)
+        is_on_own_node = play.infos[target.host].node_id == target.copy.node_id
+        is_unrecorded = is_on_own_node and target.copy.lineage not in recorded and not target.copy.last_change
+        chosen.append(dataclasses.replace(target, other_content=option, is_unrecorded=is_unrecorded))
+    return chosen
 
 
 def _declaration_lines(point: Point) -> list[str]:

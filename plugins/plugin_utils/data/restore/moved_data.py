@@ -36,7 +36,8 @@ class DataMovedSinceBackup:
         self.lines: list[str] = []
         for target in targets:
             others = [(chosen, holder) for chosen, holder in newer[target.copy.lineage] if holder != target.host]
-            if not others or (target.host in hosts and hosts[target.host].holds(target.data)):
+            present = hosts[target.host].copy_of(target.data) if target.host in hosts else None
+            if not others or (present and present.lineage and hosts[target.host].holds(target.data)):
                 self.targets.append(target)
                 continue
             self.targets.append(dataclasses.replace(target, is_current=False))

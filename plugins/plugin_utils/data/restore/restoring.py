@@ -28,7 +28,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     excluding,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import older_data
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import CANCEL
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import UndecidedData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import (
     has_restore_command,
     restore_command,
@@ -37,6 +37,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 _ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
+_KEPT = {
+    "survived": "has survived, and {} kept instead of the backup",
+    "restored": "is already restored",
+    "identical": "has all files of the backup, and {} kept",
+    "chosen": "{} kept instead of the backup, as you chose",
+    "": "exists, and {} kept",
+}
 #: The variables of services that say where their data is, by service name.
 Environments = t.Mapping[str, t.Mapping[str, str]]
 
@@ -51,6 +58,8 @@ class RestoreTarget:
     is_current: bool = True  #: False if its tasks used another copy, which is restored too
     remote: str = ""  #: of the network storage that it replaces
     is_optional: bool = False  #: whether it is restored only if it is missing, and its failure is only a warning
+    other_content: str = "unchecked"  #: see swarm_data_restore, also for the next
+    is_unrecorded: bool = False
 
     @property
     def data(self) -> LocalData:
@@ -75,6 +84,10 @@ class VolumeStep:
     selinux_label: str = ""
     parents: list[str] = dataclasses.field(default_factory=list)
     excludes: list[str] = dataclasses.field(default_factory=list)
+    created: str = ""
+    directories: list[str] = dataclasses.field(default_factory=list)
+    last_change: int = 0
+    unrecorded: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,6 +100,7 @@ class SnapshotStep:
     user: str = ""
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     optional: bool = False
+    other_content: str = "unchecked"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -154,6 +168,11 @@ class HostSteps:
     @property
     def optional_paths(self) -> list[str]:
         return [snapshot.data[0].source for snapshot in self.snapshots if snapshot.optional]
+
+    def lacks_choice(self, source: str) -> bool:
+        """Whether the user has not said what to do with other content in a volume or path."""
+        unchosen = (snapshot for snapshot in self.snapshots if snapshot.other_content == "fail")
+        return any(data.source == source for snapshot in unchosen for data in snapshot.data)
 
     @property
     def has_only_optional_work(self) -> bool:
@@ -269,13 +288,16 @@ def snapshot_step(
     first = targets[0].copy
     name = dumping_service(point, first)
     data = [_volume_step(target, name) for target in targets]
+    step = SnapshotStep(first.snapshot, first.entry, data, other_content=targets[0].other_content)
     if not name:
-        return SnapshotStep(first.snapshot, first.entry, data, optional=targets[0].is_optional)
+        return dataclasses.replace(step, optional=targets[0].is_optional)
     command = restore_command(play, point, name, (environments or {}).get(name))
     if command.refusal:
         raise Refused(f"restore the dump of {point.describe(first)}", command.refusal)
     image = image_of(point, name, first)
-    return SnapshotStep(first.snapshot, first.entry, data, command.script, image, command.user, command.environment)
+    return dataclasses.replace(
+        step, restore=command.script, image=image, user=command.user, environment=command.environment
+    )
 
 
 def _volume_step(target: RestoreTarget, dumped_by: str) -> VolumeStep:
@@ -298,6 +320,10 @@ def _volume_step(target: RestoreTarget, dumped_by: str) -> VolumeStep:
         chosen=target.is_current,
         excludes=copy.excludes,
         id_range="" if target.remote else copy.id_range,
+        created=copy.created,
+        directories=copy.directories,
+        last_change=copy.last_change,
+        unrecorded=target.is_unrecorded,
     )
 
 
@@ -340,6 +366,7 @@ class HostReports(Plan):
 
     problems: list[str] = dataclasses.field(default_factory=list)  #: the single images and copies that have failed
     without_data: list[str] = dataclasses.field(default_factory=list)  #: the services that mount those copies
+    undecided: list[UndecidedData] = dataclasses.field(default_factory=list)  #: those of them that need a choice
     older: dict[str, str] = dataclasses.field(default_factory=dict)  #: a sentence on each service with older data
 
 
@@ -372,9 +399,6 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
     for data in result.data:
         if data.action == "postponed":
             continue
-        if data.action == "kept" and data.was_postponed:
-            reports.problems.append(f"{host}: {_used_early(data, steps)}")
-            continue
         name = str(LocalData(data.kind, data.source))
         if data.action != "failed":
             reports.older.update({} if data.action == "kept" else steps.older.get(name, {}))
@@ -385,6 +409,12 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
         users = steps.users.get(name, [])
         subject = f"{name} of {', '.join(users)}" if users else name
         problem = f"{host}: {subject} {'was not' if is_done else 'cannot be'} restored. {data.problem}"
+        if data.other_content and steps.lacks_choice(data.source):
+            undecided = UndecidedData(
+                host, LocalData(data.kind, data.source), data.other_content, users, steps.points[name]
+            )
+            reports.undecided.append(undecided)
+            problem = str(undecided)
         if data.source in steps.optional_paths:
             reports.lines.append(warning(problem))
         else:
@@ -413,21 +443,11 @@ def report_older_data(report: Plan, older: t.Mapping[str, str]) -> None:
         report.verdict += [f"  {older[name]}"] if report.verdict else []
 
 
-def _used_early(data: RestoredData, steps: HostSteps) -> str:
-    name = str(LocalData(data.kind, data.source))
-    selector = shlex.quote(LocalData(data.kind, data.source).selector)
-    return (
-        f"{name} was used before its copy arrived, so that copy is NOT restored. To replace the new content, run: "
-        f"ansible-playbook quorate.swarm.restore_data -e restore_data={selector} "
-        f"-e swarm_recovery_point={steps.points[name]}. To keep it, run: {CANCEL}"
-    )
-
-
 def has_work(play: Play, name: str) -> bool:
     """Whether any host has changed something in a registered result of swarm_data_restore, or would try to."""
     results = (outcome.value for outcome in play.outcomes(name, DataRestoreResult).values() if outcome.value)
     for result in results:
-        if result.images or result.failed_images:
+        if result.changed or result.images or result.failed_images:
             return True
         if any(data.action != "kept" or data.was_postponed for data in result.data):
             return True
@@ -437,7 +457,7 @@ def has_work(play: Play, name: str) -> bool:
 def _data_line(data: RestoredData, steps: HostSteps, is_done: bool) -> str:
     name = str(LocalData(data.kind, data.source))
     if data.action == "kept":
-        return f"{name} has survived, and {'was kept' if is_done else 'will be kept'} instead of the backup"
+        return f"{name} {_KEPT[data.kept_because].format('was' if is_done else 'will be')}"
     line = f"{'restored' if is_done else 'will restore'} {name} {steps.origins.get(name, '')}"
     if data.action == "overwritten":
         line += ", IN PLACE" + (". The excluded paths stay as they are" if name in steps.partial else "")

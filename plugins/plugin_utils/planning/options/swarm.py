@@ -51,5 +51,7 @@ class SwarmOptions:
     swarm_data_images: list[str] = dataclasses.field(default_factory=list)
     swarm_data_services: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     swarm_data_from: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    swarm_data_take_backup: list[str] = dataclasses.field(default_factory=list)
+    swarm_data_keep_content: list[str] = dataclasses.field(default_factory=list)
     swarm_data_points: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     swarm_recovery_point: t.Any = ""

@@ -1,0 +1,182 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which snapshots a host restores, given the content that their destinations have."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import typing as t
+
+from ...data import trees
+from ...data.layout import Download, RestoreDestination, RestoreLayout
+from ...data.locations import name_of, service_of
+from ...data.restore_records import RestoreRecords
+from ...data.staging import Staging
+from ...encoding import Json
+from ...errors import Refused, SwarmError
+from ...listing import abridged
+from ...results.data_restore import KeptBecause, OtherContent
+from ...severity import warning
+from .survival import SurvivalProofs
+
+
+class RestoreChoice:
+    """The choice of one run of swarm_data_restore. It changes nothing. `in_use` has the containers on each place.
+
+    Attributes:
+        wanted: The downloads to put in place, each with the parts that are not kept.
+        additions: Those of them that only add missing files.
+        postponed: The downloads that a later call restores.
+        kept: Why the content stays in place of a download, if a proof was asked for.
+        problems: Why a download is neither restored nor kept.
+        other_content: The content without proof, unless the user keeps it.
+        awaited: The destinations whose snapshot an earlier call has postponed.
+        reserved: The places whose content is set aside even with existing=keep.
+    """
+
+    def __init__(
+        self,
+        params: t.Mapping[str, t.Any],
+        layout: RestoreLayout,
+        records: RestoreRecords,
+        proofs: SurvivalProofs,
+        in_use: t.Mapping[Staging, t.Sequence[Json]],
+    ) -> None:
+        self._params = params
+        self._layout = layout
+        self._records = records
+        self._proofs = proofs
+        self._in_use = in_use
+        self._replaces = params["existing"] == "set_aside"
+        self.wanted: dict[Download, list[Staging]] = {}
+        self.additions: set[Download] = set()
+        self.postponed: set[Download] = set()
+        self.kept: dict[Download, KeptBecause] = {}
+        self.problems: dict[Download, SwarmError] = {}
+        self.other_content: dict[RestoreDestination, OtherContent] = {}
+        self.notes: list[str] = []
+        self.awaited = {
+            destination
+            for destination in layout.destinations
+            if records.is_postponed(destination.location.path) and not destination.staging.is_in_place
+        }
+        self.reserved = {destination.staging for destination in self.awaited if self._is_reserved(destination)}
+        for download in layout.downloads:
+            try:
+                if download.is_optional:
+                    self._choose_optional(download)
+                else:
+                    self._choose(download)
+            except SwarmError as error:
+                self.problems[download] = error
+
+    def may_replace(self, staging: Staging) -> bool:
+        return self._replaces or staging in self.reserved
+
+    def _is_reserved(self, destination: RestoreDestination) -> bool:
+        """Whether a place was empty when this very snapshot was postponed, so that it has no surviving data now."""
+        path = destination.location.path
+        staging = destination.staging
+        is_recorded = self._records.awaited_snapshot(path) == destination.download.snapshot["snapshot"]
+        return (is_recorded or staging.is_partial or staging.is_ready) and not self._records.is_undecided(path)
+
+    def _is_occupied(self, staging: Staging) -> bool:
+        if self.may_replace(staging) or staging.is_half_moved:
+            return False
+        return staging in self._in_use or staging.has_content
+
+    def _is_taken_by_content(self, download: Download) -> bool:
+        """Whether any destination of a snapshot has content. The volumes of a dump belong together."""
+        stagings = self._free_parts(download)
+        if any(staging.is_half_moved for staging in stagings):
+            return False
+        if all(staging.is_ready for staging in stagings):  # what an interrupted run has moved has not survived
+            stagings = [staging for staging in stagings if not staging.is_in_place] or stagings
+        return any(map(self._is_occupied, stagings))
+
+    def _free_parts(self, download: Download) -> list[Staging]:
+        return [*download.stagings, *(mount for mount in download.mounts if not self._is_occupied(mount))]
+
+    def _choose(self, download: Download) -> None:
+        if download.snapshot["other_content"] != "unchecked":
+            self._require_proof(download)
+        if download in self.kept or self._is_taken_by_content(download):
+            return
+        if download.snapshot["snapshot"] in self._params["postponed"] and self._layout.stands_alone(download):
+            self.postponed.add(download)
+        else:
+            self.wanted[download] = self._free_parts(download)
+
+    def _require_proof(self, download: Download) -> None:
+        """Keep content that has a proof, and treat any other as the user has chosen. Raises Refused without a choice."""
+        choice = download.snapshot["other_content"]
+        unproven = [
+            mount
+            for mount in download.mounts
+            if self._is_occupied(mount) and not mount.is_in_place and not self._proofs.is_original(download, mount)
+        ]
+        if self._is_taken_by_content(download):
+            proof = self._proofs.find(download, compares=choice != "keep")
+            if proof or choice == "keep":
+                self.kept[download] = proof or "chosen"
+                return
+            unproven += download.stagings
+        if not unproven or choice == "keep":
+            return
+        containers = [container for staging in unproven for container in self._in_use.get(staging, ())]
+        names = sorted(set(map(name_of, containers)))
+        can_wait = self._layout.stands_alone(download) and all(map(service_of, containers))
+        for destination in self._layout.destinations:
+            if destination.download is download:
+                self.other_content[destination] = OtherContent(*self._proofs.sides(destination), names, can_wait)
+        attempted = f"restore {download}"
+        if choice == "fail":
+            cause = "it has other content, which is not known to continue the backed-up data"
+            raise Refused(attempted, cause, "Set other_content to set_aside or keep")
+        if containers and not can_wait:
+            raise Refused(attempted, f"it is in use by {' '.join(names)}", "Stop these containers, and run again")
+        self.reserved.update(unproven)
+
+    def _choose_optional(self, download: Download) -> None:
+        """Restore an optional copy where it is missing. What was deleted from its original directory stays deleted."""
+        staging = download.stagings[0]
+        if self._is_absent(download):
+            self.wanted[download] = download.stagings
+        elif self._replaces or download.snapshot["other_content"] == "unchecked":
+            return
+        elif self._proofs.is_original(download, staging):
+            self.kept[download] = "survived"
+        else:
+            comparison = self._proofs.compare(download)
+            if different := comparison.find_different():
+                self.notes.append(
+                    warning(
+                        f"The backup has another version of {abridged(map(str, different))}, which is NOT restored. "
+                        f"To replace all of {download}, run: {_restore_command(staging)}"
+                    )
+                )
+            if comparison.missing:
+                self.wanted[download] = download.stagings
+                self.additions.add(download)
+                self.notes.append(f"The {download} exists, and gets only the files that it lacks.")
+            elif not different:
+                self.kept[download] = "identical"
+
+    def _is_absent(self, download: Download) -> bool:
+        """Whether this host lacks an optional copy. In a running swarm, an empty file may be what its owner wants."""
+        staging = download.stagings[0]
+        path = staging.location.path
+        if not os.path.lexists(path) or staging.is_half_moved:
+            return True
+        if self._replaces and staging.is_in_place:
+            return bool(self._params["resume"])
+        if self._replaces:  # the download of an inner copy has created the directory
+            return bool(staging.holes) and staging.is_ready and not staging.has_content
+        is_empty = not staging.has_content and (path.is_file() or staging.holes or trees.has_only_directories(path))
+        return bool(download.snapshot["data"][0]["size"] and is_empty) and staging not in self._in_use
+
+
+def _restore_command(staging: Staging) -> str:
+    return f"ansible-playbook quorate.swarm.restore_data -e restore_data={shlex.quote(staging.location.data.selector)}"

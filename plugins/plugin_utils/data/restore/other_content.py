@@ -1,0 +1,118 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Let the user choose between the backup and content that a host has in its place. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import re
+import shlex
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted, size_text
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import names_of
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import ContentSummary, OtherContent
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+_TAKE = "swarm_data_take_backup"
+_KEEP = "swarm_data_keep_content"
+
+
+@dataclasses.dataclass(frozen=True)
+class UndecidedData:
+    """Other content for which the user has not chosen."""
+
+    host: str
+    data: LocalData
+    content: OtherContent
+    services: list[str]
+    point: str  #: the ID of the recovery point with its copy
+
+    def __str__(self) -> str:
+        subject = f"{self.data} of {', '.join(self.services)}" if self.services else str(self.data)
+        return (
+            f"{self.host}: {subject} has other content than its backup, and is NOT restored until you choose. "
+            f"On the host: {_side(self.content.present)}. In the backup: {_side(self.content.backup)}."
+        )
+
+
+class ContentChoice:
+    """What the user has chosen for this run. Raises Refused for an invalid entry."""
+
+    def __init__(self, play: Play) -> None:
+        self._play = play
+        self._selectors = {
+            _TAKE: Selector.parse(play.shared.swarm_data_take_backup, _TAKE),
+            _KEEP: Selector.parse(play.shared.swarm_data_keep_content, _KEEP),
+        }
+
+    def option_for(self, point: Point, data: t.Sequence[LocalData], services: t.Iterable[str]) -> str:
+        """The value of other_content for a snapshot. The more exact entry wins. Raises Refused if neither is."""
+        names = [name for service in services for name in names_of("services", service, point.services[service].stack)]
+
+        def exactness(selector: Selector) -> int:
+            if selector.is_all:
+                return 1
+            if any(selector.text == part.selector for part in data):
+                return 3
+            return 2 if selector.selects_service(names) or any(map(selector.names_data, data)) else 0
+
+        take = max(map(exactness, self._selectors[_TAKE]), default=0)
+        keep = max(map(exactness, self._selectors[_KEEP]), default=0)
+        if take != keep:
+            return "set_aside" if take > keep else "keep"
+        if take:
+            remedy = f"Give {data[0].selector} in only one of them"
+            raise Refused(f"restore {', '.join(map(str, data))}", f"both {_TAKE} and {_KEEP} name it", remedy)
+        return "fail"
+
+    def offers(
+        self, undecided: t.Sequence[UndecidedData], operation: str, cluster_id: str, *, is_done: bool
+    ) -> list[str]:
+        """The commands that finish a restore or replay from a point of this swarm, one for each choice."""
+        if not undecided:
+            return []
+        entries = list(dict.fromkeys(found.data.selector for found in undecided))
+        lines = [
+            f"To take the backup and set the content aside, {self._command(_TAKE, entries, operation, is_done)}",
+            f"To keep the content and go without the backup, {self._command(_KEEP, entries, operation, is_done)}",
+        ]
+        if len(entries) > 1:
+            lines.append("To choose for each of them, divide the names between the two variables.")
+        for found in undecided:
+            # Only a restore stops the services on such content.
+            if found.content.containers and not (found.content.can_wait and operation == "restore"):
+                lines.append(
+                    f"{found.host}: before you take the backup of {found.data}, stop {abridged(found.content.containers)}. "
+                    "In a running swarm, this command stops the services for you: ansible-playbook "
+                    f"quorate.swarm.restore_data -e restore_data={shlex.quote(found.data.selector)} "
+                    f"-e swarm_recovery_point={found.point} -e swarm_archive_cluster_id={cluster_id}"
+                )
+        return lines
+
+    def _command(self, variable: str, entries: t.Iterable[str], operation: str, is_done: bool) -> str:
+        entries = [*(selector.text for selector in self._selectors[variable]), *entries]
+        if all(re.fullmatch(r"[\w./-]+", entry) for entry in entries):
+            settings = [f"{variable}={','.join(entries)}"]
+        else:
+            settings = [json.dumps({variable: entries})]
+        if is_done and self._play.options.get("replace_state"):  # this run replaces it
+            settings.append(f"{operation}_replace_state=false")
+        if not self._play.options.get("confirmed"):
+            settings.append(f"{operation}_confirmed=true")
+        options = " ".join(f"-e {shlex.quote(setting)}" for setting in settings)
+        return f"run: {self._play.command} {options}" if self._play.command else f"repeat your command with: {options}"
+
+
+def _side(summary: ContentSummary) -> str:
+    if summary.files is None:
+        return f"a dump of {size_text(summary.size)}, made {summary.newest}"
+    if not summary.files:
+        return "no files"
+    return f"{counted(summary.files, 'file')}, {size_text(summary.size)}, newest change {summary.newest}"

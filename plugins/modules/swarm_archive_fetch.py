@@ -31,6 +31,7 @@ options:
   cluster_ids:
     description:
       - The swarms that V(latest) may refer to, by cluster ID. By default any swarm.
+      - Since 1.4.0, an entry V(*) allows any swarm if none of the listed ones has an archive.
       - Exactly one of them must have archives there. Otherwise the module fails, and lists the newest archive of each swarm.
     type: list
     elements: str

@@ -494,6 +494,13 @@ state_directory:
     rejoin:
       description: C(cluster_id), C(node_id) and C(network) of the previous node while a rejoin is unfinished; else null.
       type: dict
+    origin:
+      description:
+        - The C(node_id), C(created) and C(last_index) of the archive from which this directory was restored, the requested
+          point in time C(at), and when it was C(restored).
+      returned: if a restore has recorded it
+      type: dict
+      version_added: 1.4.0
     problems: {description: Why an engine would not start from this directory., type: list, elements: str}
 addresses:
   description: This host's non-loopback addresses, with O(gather=addresses). Null when they cannot be read.

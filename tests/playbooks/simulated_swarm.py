@@ -133,6 +133,7 @@ class World:
         """Delete the swarm state of a host. The managers go on listing its node."""
         self.hosts[name].update(cluster="", node="", locked=False, strayed=False, knows=[])
         self.hosts[name].pop("damage", None)
+        self.hosts[name].pop("origin", None)
 
     def stop(self, name: str) -> None:
         """Stop the engine of a host."""

@@ -19,6 +19,17 @@ from .listing import renamed_archives
 from .manifest import cluster_of_name, time_of_name
 from .retention import archive_copies
 
+#: Among cluster IDs, it stands for all swarms if none of the others has a backup.
+ELSE_ANY = "*"
+
+
+def candidate_swarms(backed_up: t.Collection[str], cluster_ids: t.Sequence[str]) -> list[str]:
+    """Return those of the backed-up swarms that the cluster IDs allow. Without IDs, all are allowed."""
+    named = [cluster for cluster in backed_up if cluster in cluster_ids]
+    if not named and (not cluster_ids or ELSE_ANY in cluster_ids):
+        return list(backed_up)
+    return named
+
 
 def is_latest(wanted: str) -> bool:
     return wanted.lower() == "latest"
@@ -115,7 +126,7 @@ def _latest(archives: t.Mapping[str, str], cluster_ids: t.Sequence[str]) -> str:
     newest: dict[str, str] = {}
     for name, original in archives.items():
         newest.setdefault(cluster_of_name(original), name)
-    candidates = [cluster for cluster in newest if not cluster_ids or cluster in cluster_ids]
+    candidates = candidate_swarms(newest, cluster_ids)
     if len(candidates) == 1:
         return newest[candidates[0]]
     if candidates:

@@ -19,6 +19,7 @@ from ..engine.placement import SchedulerNode
 from ..engine.quorum import QuorumHealth
 from ..engine.task_problems import TaskProblem
 from ..state.network_settings import NetworkSettings
+from ..state.origin_record import StateOrigin
 from ..workloads.workload import Workloads, without_secrets
 from .data_info import DataInfo
 from .engine_setup import EngineSetup, EngineUse
@@ -286,6 +287,7 @@ class StateDirectoryInfo:
     image_store_free: int | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     root_ca_expires: str | None = None
     join_address: str = ""
+    origin: StateOrigin | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -44,6 +44,7 @@ class Digest:
     parts: list[Part] = dataclasses.field(default_factory=list)
     verdict: list[str] = dataclasses.field(default_factory=list)
     problems: list[Part] = dataclasses.field(default_factory=list)
+    closing_warnings: list[Part] = dataclasses.field(default_factory=list)  #: see Plan
     next_step: NextStep | None = None
     node_names: list[list[str]] = dataclasses.field(default_factory=list)  #: pairs of host name and inventory name
     services: list[str] = dataclasses.field(default_factory=list)  #: their names, which must not be taken for nodes
@@ -71,6 +72,7 @@ def digest_of(plan: Plan, names: Digest, heading: str, complete: t.Callable[[str
 
     digest = Digest(node_names=list(names.node_names), services=names.services)
     digest.verdict = [finish(line) for line in plan.verdict]
+    digest.closing_warnings = [Part(finish(line), severity=Severity.WARNING) for line in plan.closing_warnings]
     if step := plan.next_step:
         digest.next_step = NextStep(step.purpose, finish(step.command))
     if heading:

@@ -30,7 +30,7 @@ class Presentation:
 
 def present(operation: str, plan: Plan, play: Play, no_log: bool = False) -> Presentation:
     """Present a plan. The task fails if the plan has failures but no statistics, or still needs confirmation."""
-    lines = [f"  {printable(line)}" for line in plan.lines]
+    lines = [f"  {printable(line)}" for line in (*plan.lines, *plan.closing_warnings)]
     intent = printable(plan.intent)
     result = _result(operation, plan, play)
     heading = ""

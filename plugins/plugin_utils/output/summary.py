@@ -80,6 +80,7 @@ class Progress:
         self._has_changed = False
         self._verdict: list[str] = []
         self._problems: list[Part] = []  # not printed yet
+        self._closing_warnings: list[Part] = []
         self._problems_since = 0.0
         self._next_step: NextStep | None = None
         self.steps: dict[str, RunningTask] = {}
@@ -118,6 +119,7 @@ class Progress:
             self.print_result()
         self._screen.show(digest.parts)
         self._verdict += digest.verdict
+        self._closing_warnings += digest.closing_warnings
         self._keep(digest.problems)
         if digest.verdict or digest.next_step:
             self._next_step = digest.next_step
@@ -128,6 +130,8 @@ class Progress:
         for line in self._verdict:
             self._screen.say(line)
         self._verdict = []
+        self._keep(self._closing_warnings)
+        self._closing_warnings = []
         self._print_problems()
 
     def _keep(self, problems: t.Iterable[Part]) -> None:

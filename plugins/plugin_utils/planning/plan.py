@@ -222,6 +222,8 @@ class Plan:
     #: statistics never fails itself: the role's next task fails on the failures in its result.
     stats: t.Any = None
     verdict: list[str] = dataclasses.field(default_factory=list)  #: the result, with which the summary callback ends
+    #: What the operator must still do. These follow the verdict of the whole run, also if this is only one of its steps.
+    closing_warnings: list[str] = dataclasses.field(default_factory=list)
     next_step: NextStep | None = None  #: printed by the summary callback if the run succeeds
     decided_at: float = 0.0  #: set in the registered result, in seconds since 1970
 

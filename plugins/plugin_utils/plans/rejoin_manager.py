@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import (
     NodeUpdate,
     delegated_info,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import other_swarm, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rejoin_manager import RejoinManagerOptions
@@ -204,17 +204,21 @@ def _advertise_address(info: HostInfo, inventory_address: str, target: str, swar
 def _find_swarm(infos: HostInfos, target: str) -> Swarm:
     """Find the host's swarm as another manager sees it: by cluster ID, or else by the host's former nodes."""
     found = swarms.quorate_swarms(f"rejoin {target}", infos, but=target)
-    cluster_id = infos[target].cluster_id
+    info = infos[target]
+    cluster_id = info.cluster_id
+    known = []
+    for swarm in found.values():
+        if any(_is_former(info, node) for node in swarm.view.nodes):
+            known.append(swarm)
     if cluster_id and cluster_id not in found:
+        if other_swarm.is_alone(info) or (known and info.state == "manager"):
+            remedy = f"{other_swarm.way_out(target, info)}. Then run this again"
+            raise _refused(target, other_swarm.describe(target, info), remedy)
         raise _refused(
             target, f"no other manager of swarm {cluster_id}, to which it belongs, has a quorum", swarms.RECOVER
         )
     if cluster_id:
         return found[cluster_id]
-    known = []
-    for swarm in found.values():
-        if any(_is_former(infos[target], node) for node in swarm.view.nodes):
-            known.append(swarm)
     if len(found) > 1 and len(known) != 1:
         who = "more than one of them knows" if known else "none of them knows"
         cause = f"the managers of this play are in {len(found)} swarms ({', '.join(found)}), and {who} it"

@@ -205,7 +205,22 @@ def report(play: Play) -> RotationReport:
         lines=summary.lines,
         failures=summary.failures,
         stats=RotationStats(good=not summary.failures, swarms=swarm_stats),
+        closing_warnings=_escrow_warnings(play, swarm_stats),
     )
+
+
+def _escrow_warnings(play: Play, swarm_stats: list[SwarmRotationStats]) -> list[str]:
+    """Warn that the saved copies of the escrow file lack the keys that this run has made."""
+    escrow_file = play.shared.swarm_escrow_file
+    changed = [stats.cluster_id for stats in swarm_stats if stats.change in ("rotate", "enable")]
+    if play.check or not escrow_file or not changed:
+        return []
+    return [
+        warning(
+            f"swarm {' and '.join(changed)} got a new unlock key, and later backups open only with that key. "
+            f"Save the escrow again, outside the controller: {escrow_file}"
+        )
+    ]
 
 
 def _choose_change(options: RotateUnlockKeyOptions, now: float, rotation: Rotation) -> tuple[KeyChange | None, str]:

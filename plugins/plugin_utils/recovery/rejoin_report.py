@@ -12,7 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import restored_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
@@ -130,6 +130,8 @@ def _why_absent(play: Play, host: str, info: HostInfo, nodes: t.Sequence[Node]) 
         return plan.kept_out[host]
     if node:
         return f"its node is not in the quorum ({node.role}, {node.state})"
+    if other_swarm.is_alone(info):
+        return f"it is in another swarm, as its only node. {other_swarm.way_out(host, info)}"
     return info.why if info.is_silent else "it is in another swarm"
 
 

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results import info
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup
 from ansible_collections.quorate.swarm.plugins.module_utils.results.quorum import QuorumResult, QuorumVerdict
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
+from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from simulated.applications import application_facts, await_services, service_facts
 from simulated.call import Call, Failed
@@ -189,6 +190,7 @@ def state_directory(call: Call) -> info.StateDirectoryInfo:
         kek_version=0,
         raft=info.RaftInfo(1, index, index, 0, host["node"]) if role == "manager" else None,
         cluster_id=host["cluster"],
+        origin=decode(StateOrigin, host["origin"]) if host.get("origin") else None,
         role=role,
         address=f"{(world.entry(call.name) or host)['address']}:2377",
     )

@@ -10,6 +10,7 @@ import dataclasses
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest, SwarmObjects
 from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
@@ -19,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
     RestoreResult,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
+from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
 from simulated.backup import read_archive
 from simulated.call import STEPS, Call, Failed
 from simulated.data import note_start
@@ -75,6 +77,10 @@ def swarm_restore(call: Call) -> Json:
         swarm["nodes"][renamed]["hostname"] = hostname
     note_start(world, swarm)
     host.update(engine=True, cluster=cluster, node=node, locked=False)
+    archived = result.manifest
+    host["origin"] = encode(
+        StateOrigin(node, archived.created, archived.raft.last_index, options["at"] or "", moment_text())
+    )
     if moves:
         world.move(call.name)
     for member, entry in swarm["nodes"].items():

@@ -59,7 +59,7 @@ from ...results.info import (
     WorkloadInfo,
 )
 from ...results.overlay import OverlayInfo
-from ...state import certificates, rejoin_record
+from ...state import certificates, origin_record, rejoin_record
 from ...state.facts import StateFacts, read_state
 from ...workloads.workload import Workloads, read_workloads, shared_storage, volumes_of
 from ..recovery.read_storage import read_storage
@@ -431,6 +431,7 @@ def state_directory_facts(host: Host, *, is_engine_up: bool) -> StateDirectoryIn
         join_address=str(state.docker_state.get("RemoteAddr") or ""),
         managers=[RemoteManager(node_id, address) for node_id, address in state.known_managers],
         rejoin=UnfinishedRejoin(rejoin.cluster_id, rejoin.node_id, rejoin.network) if rejoin else None,
+        origin=origin_record.read(path, state.node_id),
         problems=[str(problem) for problem in state.problems if not isinstance(problem, MissingLibrary)],
     )
 

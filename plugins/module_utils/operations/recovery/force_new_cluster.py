@@ -172,6 +172,9 @@ class ForceNewCluster:
         """Finish the copy while the engine is stopped, and return its facts."""
         raise NotImplementedError
 
+    def record_success(self) -> None:
+        """Leave a record on the host once nothing is rolled back any more, also if the controller has gone."""
+
     @functools.cached_property
     def copy(self) -> Path:
         """Where the copy belongs, on the file system of the state directory."""
@@ -319,6 +322,7 @@ class ForceNewCluster:
                 self._roll_back(error)
                 raise
             self.daemon.release()
+            self.record_success()
         if result is not None and result.autolock:
             self._report_unknown_key()
         keep = had_state and self.keeps_old and not self.came_back

@@ -18,6 +18,7 @@ from ...archive.opened import OpenedArchive, open_archive
 from ...engine.model import version_tuple
 from ...engine.survey import Survey, survey
 from ...errors import BadArchive, Refused, SwarmError, WrongKey
+from ...moment import moment_text
 from ...raft.comparison import StoreRelation, compare_stores
 from ...results.backup_info import ReachedPoint, ReissuedCertificate
 from ...results.forced_cluster import TakenOver
@@ -25,7 +26,7 @@ from ...results.manifest import Manifest
 from ...results.restore import ArchivedManager, ArchivedSwarm, CompletedRestore, RestoreResult
 from ...results.steps import steps_taken
 from ...state import facts as state_facts
-from ...state import node_keys
+from ...state import node_keys, origin_record
 from ...state.relocation import raft_address
 from .force_new_cluster import ForceNewCluster, require_fenced
 from .obstacles import Obstacles
@@ -149,6 +150,7 @@ class Restore(ForceNewCluster):
             # A roll-back restarts the manager that is replaced, and it will be locked.
             self.old_key = self.engine.unlock_key()
             self.host.hide(self.old_key)
+        self._manifest = Manifest.from_json(manifest)
         self._checked = RestoreResult(
             **vars(swarm),
             changed=True,
@@ -233,6 +235,17 @@ class Restore(ForceNewCluster):
         if not self.keeps_old:  # the engine may have written until it stopped
             self.keeps_old = self._likeness() is not StoreRelation.SAME
         return self.facts
+
+    def record_success(self) -> None:
+        manifest = self._manifest
+        at = self.params["at"] or ""
+        origin = origin_record.StateOrigin(
+            manifest.node.id, manifest.created, manifest.raft.last_index, at, moment_text()
+        )
+        try:
+            origin_record.write(self.state.path, origin)
+        except OSError as error:
+            self.host.warn(f"The swarm is restored, but a rerun will not know from which archive: {error}")
 
     def run(self) -> CompletedRestore:
         """Make this host the leader of the archived swarm, or roll back and raise. Call prepare() first."""

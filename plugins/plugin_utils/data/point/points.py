@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import candidate_swarms
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
@@ -76,7 +77,7 @@ def _of_one_swarm(points: t.Sequence[ListedPoint], cluster_ids: t.Sequence[str],
         remedy = "Correct swarm_data_repository, or run quorate.swarm.backup_data first"
         raise Refused(attempted, "the repository has no recovery points", remedy)
     newest = {point.cluster_id: point for point in reversed(points)}
-    candidates = [cluster for cluster in newest if not cluster_ids or cluster in cluster_ids]
+    candidates = candidate_swarms(newest, cluster_ids)
     if len(candidates) != 1:
         cause = (
             f"it can mean {len(candidates)} swarms" if candidates else f"none is of swarm {' or '.join(cluster_ids)}"

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     SavedImage,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget, name_on
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
@@ -35,6 +35,7 @@ class Succession:
         variable: The user's map, for errors.
         hosts: The host of each node that has one, by node ID.
         given: The IDs of the nodes that the user has mapped, to a host or to none.
+        elsewhere: The hosts that may not replace a node, because they are in another swarm.
     """
 
     nodes: t.Sequence[PointNode]
@@ -42,6 +43,7 @@ class Succession:
     variable: str
     hosts: dict[str, str] = dataclasses.field(default_factory=dict)
     given: set[str] = dataclasses.field(default_factory=set)
+    elsewhere: HostInfos = dataclasses.field(default_factory=dict)
 
     @classmethod
     def of(
@@ -81,6 +83,15 @@ class Succession:
         answering = (machine_of(info, host=host) for host, info in self.infos.items() if not info.is_silent)
         found = successor_of(Machine(node.id, node.hostname, node.host), answering)
         return found.host if found else ""
+
+    def refuse_host_elsewhere(self, node_id: str) -> None:
+        """Raise Refused if a node lacks a host because the host of its name is in a swarm of its own."""
+        if node_id in self.hosts or node_id in self.given:
+            return
+        host = Succession.of(self.nodes, self.elsewhere, {}, self.variable).hosts.get(node_id)
+        if host and other_swarm.is_alone(info := self.elsewhere[host]):
+            remedy = f"{other_swarm.way_out(host, info)}. Otherwise name another host in {self.variable}"
+            raise Refused(f"restore on {host}", other_swarm.describe(host, info), remedy)
 
     def renamed(self) -> dict[str, str]:
         """The new host name of each node that gets another one, by node ID."""
@@ -147,6 +158,8 @@ class Succession:
         if silent:
             cause = "; ".join(f"{host}: {self.infos[host].why}" for host in sorted(silent))
             raise Refused("restore the data", cause, f"Repair these hosts, or name others in {self.variable}")
+        for node_id in with_data:
+            self.refuse_host_elsewhere(node_id)
         homeless = [point.hostname(key) for key in with_data if key not in self.hosts and key not in self.given]
         if homeless:
             free = [host for host, info in self.infos.items() if not info.is_silent and host not in self.hosts.values()]

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_troubl
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.votes import stale_members
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import move_command
 
@@ -49,6 +50,15 @@ def _former_host(context: Context, node: Node) -> str:
     return ""
 
 
+def _host_in_other_swarm(context: Context, node: Node) -> str:
+    """Find the host that has the name and address of a node, but is now a node of another swarm."""
+    for host, info in sorted(context.troubles.infos.items()):
+        is_elsewhere = info.state in ("manager", "worker") and info.cluster_id not in ("", context.swarm.cluster_id)
+        if is_elsewhere and machine_of(info).match(Machine.of(node)) is Match.ADDRESS:
+            return host
+    return ""
+
+
 def check_reachable(context: Context) -> Findings:
     stale = stale_members(context)
     for node in quorum.managers_of(context.nodes):
@@ -60,6 +70,10 @@ def check_reachable(context: Context) -> Findings:
         if info is None and (host := _former_host(context, node)):
             state = f"its host {host} left the swarm without a demotion, or was reinstalled"
             remedy = f"Replace the entry, and make {host} a manager again: {rejoin_command(host)}"
+        elif info is None and (host := _host_in_other_swarm(context, node)):
+            elsewhere = context.troubles.infos[host]
+            state = f"its host {other_swarm.describe(host, elsewhere)}"
+            remedy = f"{other_swarm.way_out(host, elsewhere)}. Then make it a manager again: {rejoin_command(host)}"
         what = f"the swarm cannot reach this manager ({state})"
         yield Finding("manager_unreachable", "error", what, context.name_of(node), remedy=remedy)
 

@@ -45,7 +45,9 @@ class RestoreChecks:
         state = failure.error_details.state
         if self._was_restored(restore.cluster_id, state):
             restore.tidy = state == "manager"
-            restore.lines.append(f"{host} has been restored already, and must reconnect to the other managers")
+            restore.lines.append(
+                f"{host} already runs this swarm, so its state will be kept. It must reconnect to the other managers"
+            )
         else:
             restore.failures.append(checked.message or f"{host}: the host cannot be reached")
             if failure.managers is not None:

@@ -7,9 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
+from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import kind_of, recorded_address
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
@@ -21,6 +24,18 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.mod
 _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
 #: The labels that mark a temporary placement, which changes the update settings too.
 _OWN_LABELS = "labels.quorate.swarm."
+
+
+def refuse_own_swarm(restoration: Restoration, cluster_id: str, info: HostInfo) -> None:
+    """Raise Refused if the host has founded another swarm than the archived one, unless that may be replaced."""
+    host = restoration.host
+    if other_swarm.is_alone(info) and info.cluster_id != cluster_id and not restoration.options.allow_other_cluster:
+        raise Refused(
+            f"restore swarm {cluster_id}",
+            other_swarm.describe(host, info),
+            f"{other_swarm.way_out(host, info)}. Then run this again. To quarantine its state instead, add "
+            "-e restore_allow_other_cluster=true -e restore_replace_state=true",
+        )
 
 
 def add_host_state(
@@ -37,11 +52,11 @@ def add_host_state(
     options = restoration.options
     cluster = manifest.cluster.id
     is_same = info.cluster_id == cluster and (options.move_address or info.node_id == manifest.node.id)
+    origin = info.state_directory.origin
+    requested = StateOrigin(manifest.node.id, manifest.created, manifest.raft.last_index, str(options.at or ""))
+    comparison.is_restored = is_same and origin == requested
     if info.state == "manager" and is_same:
-        comparison.lines.append(
-            f"{host} belongs to this swarm or has been restored already, so the archive will NOT be applied. To replace the "
-            "current state with it, add -e restore_replace_state=true"
-        )
+        comparison.lines.append(_kept_state_line(host, origin if comparison.is_restored else None))
         comparison.verify = False
         comparison.tidy = True
         comparison.failures += _address_failures(host, info, inventory_address)
@@ -56,6 +71,19 @@ def add_host_state(
             "quorum and equals the archive. Then the run will bring the other nodes back, and may rotate the unlock key. "
             "For the full plan, run quorate.swarm.unlock first."
         )
+
+
+def _kept_state_line(host: str, origin: StateOrigin | None) -> str:
+    """Say why the host keeps its state. `origin` is given if that was restored from the requested archive."""
+    if origin:
+        return (
+            f"The swarm state on {host} was already restored from this archive at {origin.restored}. "
+            "Changes since then will be kept, unless you add -e restore_replace_state=true"
+        )
+    return (
+        f"{host} already runs this swarm, so the archive will NOT be applied. To replace the current state with it, "
+        "add -e restore_replace_state=true"
+    )
 
 
 def _address_failures(host: str, info: HostInfo, inventory_address: str) -> list[str]:

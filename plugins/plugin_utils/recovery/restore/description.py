@@ -50,16 +50,27 @@ def intent(restoration: Restoration, checked: RestoreResult, host_state: str, wo
 def add_completion(restore: RestorePlan, host: str, changes: t.Sequence[str]) -> None:
     """Describe the steps that remain for a swarm that already runs on the host."""
     restore.lines += changes
-    if restore.rotate:
-        restore.lines.append(
-            "Will rotate the unlock key if it is still that of the archive. Copies of it outside the escrow will then no "
-            "longer unlock the managers"
-        )
     restore.intent = (
         f"The run will keep the state of {host}, and complete the restore of swarm {restore.cluster_id}: remove "
         "the leftovers of an interrupted run, and bring missing nodes and parked services back. "
         f"{MAY_RESTART}"
     )
+
+
+def rotation_line(*, applies_archive: bool) -> str:
+    """Announce the rotation with which the run ends."""
+    condition = "" if applies_archive else " if it is still that of the archive"
+    return (
+        f"Will rotate the unlock key{condition}. Saved copies of the key or the escrow will then open neither the "
+        "managers nor later backups. To keep the key, add -e restore_rotate_unlock_key=false"
+    )
+
+
+def outcome(source: str, *, applied_archive: bool, was_restored: bool, restored_data: bool) -> str:
+    """Continue "swarm ID" in the verdict. `was_restored` is whether an earlier run has applied the same archive."""
+    if applied_archive or (was_restored and restored_data):
+        return f"was restored from {source}"
+    return f"was already restored from {source}" if was_restored else "was already running"
 
 
 def trust_warnings(manifest: Manifest | None, restored: RestoreResult, infos: HostInfos) -> list[str]:

@@ -65,6 +65,7 @@ class ArchiveComparison(Plan):
 
     cluster_id: str = ANY  #: of the archive
     verify: bool = True  #: false if the host already runs the archived swarm
+    is_restored: bool = False  #: whether the host has recorded that its state comes from this very archive
     unlock: bool = False  #: whether the host is locked, and an earlier run may have restored it
     tidy: bool = False  #: whether to clean up after an earlier run
     preview: bool = False  #: whether the plan needs to know what bringing the other nodes back would change

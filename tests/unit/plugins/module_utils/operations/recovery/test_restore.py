@@ -292,7 +292,7 @@ def test_a_swarm_is_restored_in_order(world: World, clock: Clock) -> None:
         "compare",
         "start the applications",
     ]
-    assert world.names() == ["swarm"]
+    assert world.names() == ["quorate-swarm-origin.json", "swarm"]
     assert (world.host.switch, world.host.stale) == (None, 0)
 
 
@@ -365,7 +365,7 @@ def test_a_restore_that_lost_its_power_after_the_swap_is_done_again(world: World
     result = world.make()
     assert world.host.condition == "manager"
     assert (result["node_id"], result["quarantine"]) == ("id-m2", None)
-    assert world.names() == ["swarm"]
+    assert world.names() == ["quorate-swarm-origin.json", "swarm"]
 
 
 def test_other_content_under_the_same_index_is_kept(world: World) -> None:
@@ -374,7 +374,7 @@ def test_other_content_under_the_same_index_is_kept(world: World) -> None:
     with pytest.raises(Refused, match="replace_state"):
         world.make()
     assert world.make(replace_state=True)["quarantine"]
-    assert world.names() == ["swarm", "swarm.quarantine"]
+    assert world.names() == ["quorate-swarm-origin.json", "swarm", "swarm.quarantine"]
 
 
 def test_a_state_that_changes_after_the_check_is_kept(world: World) -> None:
@@ -764,14 +764,14 @@ def test_the_old_state_is_kept_in_quarantine(world: World) -> None:
         path.relative_to(quarantine).as_posix(): path.read_bytes() for path in quarantine.rglob("*") if path.is_file()
     }
     assert kept == before
-    assert world.names() == ["swarm", "swarm.quarantine"]
+    assert world.names() == ["quorate-swarm-origin.json", "swarm", "swarm.quarantine"]
 
 
 def test_a_damaged_state_is_kept_too(world: World) -> None:
     world.put_into_old_swarm()
     (world.host.state.path / "docker-state.json").unlink()
     world.make(replace_state=True)
-    assert world.names() == ["swarm", "swarm.quarantine"]
+    assert world.names() == ["quorate-swarm-origin.json", "swarm", "swarm.quarantine"]
 
 
 # Rolling back

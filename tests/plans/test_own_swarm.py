@@ -1,0 +1,99 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A reinstalled host on which docker swarm init has run is told so, and the way out works."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from cases import DATA, RED, all_up, data_of, swarm_with_data
+from interpreter import Run
+from test_plans import Site
+
+
+@pytest.fixture
+def site(tmp_path):
+    return Site(tmp_path, None)
+
+
+def reinstall_with_init(site, host):
+    site.world.lose(host)
+    site.world.add_swarm("fresh", [])
+    site.world.enter(host, "fresh", "manager")
+
+
+def output_of(run):
+    return "\n".join([*run.lines, *run.failures.values()])
+
+
+def assert_told(run, host):
+    assert run.failures
+    assert f"{host} is in a swarm of its own, fresh" in output_of(run)
+    assert f"run 'docker swarm leave --force' on {host}" in output_of(run)
+    assert "recover_quorum" not in output_of(run)
+
+
+def test_a_reinstalled_manager(site):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    reinstall_with_init(site, "m1")
+    assert_told(Run(site.world, "health", {}), "m1")
+    options = {"rejoin_manager_host": "m1", "rejoin_manager_confirmed": True}
+    assert_told(Run(site.world, "rejoin_manager", options), "m1")
+    site.world.leave("m1")
+    assert not Run(site.world, "rejoin_manager", options).failures
+    assert all_up(site, 3, 3)
+
+
+def test_a_namesake_at_another_address_is_not_told_to_leave(site):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    site.world.add_swarm("other", ["b1"])
+    site.world.hosts["b1"]["hostname"] = site.world.hosts.pop("m1")["hostname"]
+    output = output_of(Run(site.world, "health", {}))
+    assert "Start its host" in output and "swarm leave" not in output
+
+
+def test_a_swarm_with_further_nodes_is_not_left_by_force(site):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    reinstall_with_init(site, "m1")
+    site.world.add_host("w9", group="swarm_workers")
+    site.world.enter("w9", "fresh", "worker")
+    for role in ("health", "rejoin_manager"):
+        output = output_of(Run(site.world, role, {"rejoin_manager_host": "m1"}))
+        assert "m1 is in another swarm, fresh" in output and "swarm leave" not in output
+
+
+@pytest.mark.parametrize("is_latest", [False, True])
+def test_a_restore_from_an_archive(site, is_latest):
+    site.world.add_swarm(RED, ["m1"])
+    archive = site.add_archive("m1")
+    reinstall_with_init(site, "m1")
+    options = {"swarm_archive": str(archive.with_name("latest") if is_latest else archive), "restore_confirmed": True}
+    before = site.everything()
+    assert_told(Run(site.world, "restore", options), "m1")
+    assert site.everything() == before
+    overrides = {"restore_allow_other_cluster": True, "restore_replace_state": True}
+    assert not Run(site.world, "restore", {**options, **overrides}).failures
+    assert site.world.hosts["m1"]["cluster"] == RED
+
+
+@pytest.mark.parametrize(
+    ("founder", "is_named", "is_latest"),
+    [("archived", True, True), ("archived", True, False), ("archived", False, True), ("w1", False, True)],
+)
+def test_a_restore_from_a_recovery_point(site, founder, is_named, is_latest):
+    variables = swarm_with_data(site)
+    backup = Run(site.world, "backup_data", variables)
+    point = "latest" if is_latest else re.search(r"point (\d{8}T\d{6}Z)", output_of(backup))[1]
+    for host in site.world.hosts:
+        site.world.lose(host)
+    options = {**variables, "swarm_recovery_point": point}
+    archived = re.search(r"will make (\w+) the first manager", output_of(Run(site.world, "restore", options)))[1]
+    host = archived if founder == "archived" else founder
+    reinstall_with_init(site, host)
+    options.update(restore_host=archived if is_named else "", restore_confirmed=True)
+    assert_told(Run(site.world, "restore", options), host)
+    site.world.leave(host)
+    assert not Run(site.world, "restore", options).failures
+    assert data_of(site) == DATA

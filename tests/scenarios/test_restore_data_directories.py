@@ -45,7 +45,7 @@ def test_the_directory_is_a_link_to_another_disk(site):
     host.docker("volume", "rm", "--force", leftover, check=False)
     assert leftover in volumes(host)
 
-    assert leftover not in site.run("backup_data", "swarm_data_select=all").stdout
+    assert f"volume {leftover}" not in site.run("backup_data", "swarm_data_select=all").stdout
     assert_only_volumes(host, ["db"])
 
     markers.overwrite(site.lab, before["db.1"], "spoiled")

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import ELSE_ANY
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
@@ -51,7 +52,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.queries import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.engine_changes import engine_warnings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
@@ -73,6 +74,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.com
     add_host_state,
     differences,
     lost_nodes,
+    refuse_own_swarm,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.engines import (
     engine_changes,
@@ -168,7 +170,8 @@ def _lost_swarms(infos: HostInfos, host: str, options: RestoreOptions) -> list[s
     """The swarms that "latest" may refer to: that of restore_host, else those of other hosts that have no quorum."""
     own = infos[host].cluster_id if host in infos else ""
     if own and not options.allow_other_cluster:
-        return [own]
+        # A swarm that the host has just founded has no backup. compare() then refuses, and names the way out.
+        return [own, ELSE_ANY] if other_swarm.is_alone(infos[host]) else [own]
     return [swarm.cluster_id for swarm in swarms_of(infos) if not swarm.host and swarm.cluster_id != own]
 
 
@@ -197,6 +200,7 @@ def compare(play: Play) -> ArchiveComparison:
     if manifest is None:
         return ArchiveComparison()
     cluster = manifest.cluster.id
+    refuse_own_swarm(restoration, cluster, infos[host])
     comparison = ArchiveComparison(cluster_id=cluster, lines=[f"Archive {restoration.archive_name} of swarm {cluster}"])
     _add_replacements(comparison, play, restoration, manifest)
     _add_engines(comparison, infos, host, manifest, chosen_point(play))
@@ -258,7 +262,7 @@ def _add_merged_nodes(comparison: ArchiveComparison, play: Play, specs: Archived
 
 @PLANNER.phase(
     required=["__restore_info", "__restore_begin", "__restore_archive", "__restore_compare", "__restore_checked"],
-    optional=["__restore_store", "__swarm_data_checked", "__swarm_returning"],
+    optional=["__restore_point", "__restore_store", "__swarm_data_checked", "__swarm_returning"],
 )
 def plan(play: Play) -> RestorePlan:
     """Check that the archive can be restored, and that no other manager of its swarm can be running."""
@@ -269,7 +273,7 @@ def plan(play: Play) -> RestorePlan:
         cluster_id=comparison.cluster_id,
         through=restoration.host,
         tidy=comparison.tidy,
-        rotate=_keys_to_rotate(restoration, comparison, other_keys) if play.has_escrow and not play.check else {},
+        rotate=_keys_to_rotate(restoration, comparison, other_keys) if play.has_escrow else {},
         other_keys=other_keys,
     )
     if restore.rotate and (refusal := play.escrow_refusal):
@@ -292,6 +296,8 @@ def plan(play: Play) -> RestorePlan:
             restore.through = "" if play.check else restoration.host
     if not restore.intent and not restore.failures and play.needs_confirmation:
         description.add_completion(restore, restoration.host, previewed_changes(play))
+    if restore.rotate and not restore.failures:
+        restore.lines.append(description.rotation_line(applies_archive=comparison.verify))
     restore.check_point = restore.tidy and bool(restoration.options.at)
     first = play.required("begin", RestoreRequest).first
     chosen = chosen_point(play)
@@ -480,10 +486,16 @@ def report(play: Play) -> RestoreReport:
         point=result.point if result else None,
         recovery_point=play.required("begin", RestoreRequest).recovery_point or None,
     )
-    summary = RestoreReport(lines=lines, failures=failures, stats=stats, rotate=bool(restore.rotate) and not failures)
+    rotates = bool(restore.rotate) and not failures and not play.check
+    summary = RestoreReport(lines=lines, failures=failures, stats=stats, rotate=rotates)
     if not play.check:
         source = f"recovery point {stats.recovery_point}" if stats.recovery_point else "its archive"
-        outcome = f"was restored from {source}" if result else "was already running"
+        outcome = description.outcome(
+            source,
+            applied_archive=result is not None,
+            was_restored=comparison is not None and comparison.is_restored,
+            restored_data=restore.restore_data,
+        )
         summary.verdict = recovery_verdict(stats.cluster_id, outcome, final_view(play), is_good=stats.good)
         summary.next_step = CHECK_HEALTH
         restored = (play.outcome(name, DataRestored).value for name in ("data_outcome", "late_outcome"))

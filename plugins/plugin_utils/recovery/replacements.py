@@ -24,13 +24,17 @@ def _matched(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, host: st
         for name, info in play.infos.items()
         if name not in play.delegates and (info.cluster_id in ("", cluster_id) or name == host)
     }
-    return Succession.of(nodes, infos, play.options_for(RestoreOptions).nodes, "restore_nodes")
+    succession = Succession.of(nodes, infos, play.options_for(RestoreOptions).nodes, "restore_nodes")
+    succession.elsewhere = {name: info for name, info in play.infos.items() if info.cluster_id not in ("", cluster_id)}
+    return succession
 
 
 def first_manager(play: Play, point: Point) -> str:
     """The host that replaces the archived manager of a recovery point. Raises Refused if there is none."""
     archived = point.archive.node_id if point.archive else ""
-    host = _matched(play, point.nodes, point.cluster_id).hosts.get(archived)
+    succession = _matched(play, point.nodes, point.cluster_id)
+    succession.refuse_host_elsewhere(archived)
+    host = succession.hosts.get(archived)
     if not host:
         cause = f"no reachable host has the name of {point.hostname(archived)}, the archived manager"
         example = ",".join(f"{node.hostname}=HOST" for node in point.nodes)

@@ -134,7 +134,8 @@ def switch(host: Host) -> str:
 
 def leftovers(host: Host) -> list[str]:
     """What a restore made beside the state directory and has not removed; quarantines count."""
-    return [name for name in os.listdir(host.docker_directory) if "swarm" in name and name != "swarm"]
+    lasting = ("swarm", "quorate-swarm-origin.json")
+    return [name for name in os.listdir(host.docker_directory) if "swarm" in name and name not in lasting]
 
 
 # -- archives --------------------------------------------------------------------------------------------------------

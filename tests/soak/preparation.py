@@ -15,6 +15,8 @@ from quorate_lab.profiles import DEFAULT_DATA_ROOT, Profile
 
 #: The writer of the records that a service only reads.
 _OPERATOR = "0" * 12
+#: The writer of the records that a deployment on a new host has left.
+_HASTY = "f" * 12
 
 
 def link_to_volumes(profile: Profile) -> Iterator[str]:
@@ -41,6 +43,22 @@ def empty_directories(service: Service) -> Iterator[str]:
     for mount in service.data:
         if mount.kind in (Kind.BIND, Kind.BOUND):
             yield f"mkdir -p {mount.directories()[0]}"
+
+
+def stock_files(service: Service) -> Iterator[str]:
+    """What a clone of the stack's repository has in the directories for data."""
+    for mount in service.data:
+        if mount.kind in (Kind.BIND, Kind.BOUND):
+            yield f"mkdir -p {mount.directories()[0]}; touch {mount.directories()[0]}/.gitkeep"
+
+
+def initialized_data(service: Service, host: str) -> Iterator[str]:
+    """What its first task writes to empty volumes."""
+    streams = service.streams(host if service.has_data_per_host else "1")
+    for mount, stream in zip(service.data, streams, strict=True):
+        yield from volume(mount)
+        file = f"{mount.directories()[-1]}/{service.name}{SUFFIX}"
+        yield f"echo record {stream} 1 {_HASTY} > {file}; chmod 666 {file}"
 
 
 def image(service: Service) -> Iterator[str]:

@@ -14,9 +14,11 @@ from soak.episodes.operator import (
     everything,
     lose_all_hosts,
     pass_time,
+    replace_for_restore,
     replace_hosts,
     require_quorum,
     restore,
+    take_backup,
 )
 from soak.episodes.registry import episode
 from soak.problems import LEFT
@@ -147,11 +149,11 @@ def replay(session: Session) -> None:
     back_up(session, anew=True)
     names = list(world.lab.hosts)
     world.has_quorum = False
-    replace_hosts(session, names, keep_addresses=False)
+    content = replace_for_restore(session, names, keep_addresses=False)
     session.play(Request("bootstrap", {"bootstrap_autolock": session.rng.random() < 0.5}))
     variables = {"swarm_recovery_point": "latest", "replay_start": True}
-    records = [session.latest()[stream] for stream in world.ledger.due()]
-    session.operate(Request("replay", variables, asked=world.services, restores=records, joins=names))
+    records = [session.latest()[record.stream] for record in world.destroyed()]
+    take_backup(session, Request("replay", variables, asked=world.services, restores=records, joins=names), content)
     back_up(session, anew=True)  # the earlier points belong to another swarm
 
 

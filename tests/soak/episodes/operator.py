@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
@@ -15,6 +16,7 @@ from soak.applications import DUMP_LOCK
 from soak.problems import DOWN, LEFT
 from soak.promises import Run, Violation
 from soak.records import Record
+from soak.replacement import Content, furnished
 from soak.services import FRONT, GLOBAL, Service
 from soak.session import Abandoned, Request, Session
 from soak.world import World, within
@@ -144,6 +146,34 @@ def replace_hosts(session: Session, names: Sequence[str], *, keep_addresses: boo
             world.provision(name)
 
 
+def replace_for_restore(session: Session, names: Sequence[str], *, keep_addresses: bool) -> Content:
+    """Replace hosts by ones that may have content where the data belongs."""
+    content = session.rng.choice(list(Content))
+    with furnished(session.world, names, content):
+        replace_hosts(session, names, keep_addresses=keep_addresses)
+    session.note(f"the fresh hosts have {content}")
+    return content
+
+
+def take_backup(session: Session, request: Request, content: Content) -> Run:
+    """Run a restore or replay. If it asks about other content, in its plan or after a first run, take the backup."""
+    world = session.world
+    lost = {record.service for record in world.destroyed()}
+    # The volumes of a dump belong together, so those on an old disk are given up if another one is lost.
+    dumped = [name for name in lost if world.services[name].has_dump and len(world.services[name].data) > 1]
+    if content == Content.BLANK or (content == Content.OLD_DISK and not dumped):
+        return session.operate(request)
+    due = world.ledger.due()
+    given_up = [record for record in session.latest().values() if record.service in dumped and record.stream in due]
+    request = replace(request, restores=[*request.restores, *given_up])
+    run = session.plan(request) if session.rng.random() < 0.5 else session.play(replace(request, must_succeed=False))
+    if offer := re.search(r"-e swarm_data_take_backup=(\S+)", run.output):
+        return session.operate(request.given(swarm_data_take_backup=offer[1]))
+    if run.status > 0 and "was not confirmed" not in run.output:
+        session.report(promises.explains_itself(run, must_succeed=True))
+    return session.operate(request) if run.status else run
+
+
 def restore(
     session: Session, names: Sequence[str], *, keep_addresses: bool, moved: Collection[str] = (), **source: object
 ) -> Run:
@@ -158,10 +188,10 @@ def restore(
         variables["restore_lost_managers"] = [world.addresses[name] for name in world.managers]
     cluster = world.swarm().settings["ID"]
     world.has_quorum = False
-    replace_hosts(session, names, keep_addresses=keep_addresses)
+    content = replace_for_restore(session, names, keep_addresses=keep_addresses)
     records = _give_up_unsaved(session)
     request = Request("restore", variables, asked=world.services, restores=records, joins=names, moves=moved)
-    run = session.operate(request)
+    run = take_backup(session, request, content)
     swarm = world.swarm()
     session.require(swarm.settings["ID"] == cluster, "the swarm has its former ID")
     specs = {name: service["Spec"] for name, service in swarm.services.items()}

@@ -23,7 +23,7 @@ from ..host import mounts as mount_table
 from ..host.disk import replace_file
 from .identity import identity_of
 from .locations import Location, Volumes
-from .trees import mount_point_of
+from .trees import is_mount_point, mount_point_of
 
 _VERSION = 1
 #: In the directory of a volume, beside its content.
@@ -78,7 +78,7 @@ def write_lineage(
         chosen = int(time.time()) if is_chosen else 0
         data = location.data
         record = Lineage(data.kind, data.source, lineage, sorted(replaced), chosen=chosen, snapshot=snapshot)
-    directory = "" if location.is_in_data_root else identity_of(location.path)
+    directory = "" if is_beside_record(volumes, location) else identity_of(location.path)
     record = dataclasses.replace(record, mount=_mount_of(location), directory=directory)
     if record != before:
         replace_record(file, json.dumps({"version": _VERSION, **dataclasses.asdict(record)}).encode())
@@ -86,6 +86,12 @@ def write_lineage(
     with file.open("rb") as opened:
         os.utime(file, None if until is None else (until, until))
         os.fsync(opened.fileno())
+
+
+def is_beside_record(volumes: Volumes, location: Location) -> bool:
+    """Whether data shares the fate of its record. A volume that is a link or a mount point does not."""
+    directory = volumes.directory(location.data.source)
+    return location.is_in_data_root and not directory.is_symlink() and not is_mount_point(location.path)
 
 
 def vouched_until(volumes: Volumes, location: Location) -> int:

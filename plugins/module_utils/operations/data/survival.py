@@ -13,7 +13,7 @@ from ...data.comparison import SnapshotComparison, summarize
 from ...data.entries import has_changed_since
 from ...data.identity import birth_time, identity_of
 from ...data.layout import Download, RestoreDestination, RestoreLayout
-from ...data.lineage import current_record, vouched_until
+from ...data.lineage import current_record, is_beside_record, vouched_until
 from ...data.locations import Volumes
 from ...data.restore_records import RestoreRecords
 from ...data.staging import Staging
@@ -91,7 +91,7 @@ class SurvivalProofs:
         if record.directory:
             is_of_content = record.directory == identity_of(location.path)
         else:
-            is_of_content = location.is_in_data_root or birth_time(location.path) <= vouched
+            is_of_content = is_beside_record(self._volumes, location) or birth_time(location.path) <= vouched
         # Only the backups that note the last change also renew the record.
         is_outdated = given["last_change"] and given["created"] and vouched < moment(given["created"]) * 10**9
         if is_outdated or not is_of_content:

@@ -37,7 +37,8 @@ def copies_of_strayed_services(
         if not uses:
             continue
         copy = hosts[target.host].copy_of(target.data) if target.host in hosts else None
-        if copy is None or copy.is_empty or not copy.lineage:
+        # Other content is replaced, or becomes this data by the user's choice. No task starts on it before.
+        if copy is None or copy.is_empty or target.copy.lineage not in (copy.lineage, *copy.replaced):
             copy = DataCopy(target.data.kind, target.source, filled=created, lineage=target.copy.lineage)
         tasks = sorted({f"{use.service}.{slot}" for use in uses for slot in use.slots})
         if tasks and target.is_current and copy.lineage == target.copy.lineage:

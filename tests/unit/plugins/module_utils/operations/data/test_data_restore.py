@@ -206,13 +206,13 @@ def test_keep_going_predicts_and_skips_what_is_lost_and_a_rerun_finishes(node, s
     assert node.storage() == ["db", "files", "provisioned"] and files(node.data("db")) == {"table": "rows"}
 
 
-def test_a_rerun_warns_of_data_that_was_written_after_its_copy_had_failed(node, stored):
+def test_a_rerun_fails_for_data_that_was_written_after_its_copy_had_failed(node, stored):
     node.add_volume("survivor", {"table": "old"})
     node.restore(stored.tree(volume("files"), snapshot=LOST), keep_going=True)
     node.add_volume("files", {"table": "written by a deployment"})
-    result = node.restore(stored.tree(volume("files")), stored.tree(volume("survivor")), keep_going=True)
-    (note,) = result["notes"]
-    assert actions(result) == ["kept", "kept"] and note.startswith("WARNING") and "restore_data=volume/files" in note
+    snapshots = [stored.tree(volume(name, unrecorded=True), other_content="fail") for name in ("files", "survivor")]
+    assert actions(node.restore(*snapshots, keep_going=True)) == ["failed", "kept"]
+    assert files(node.data("files")) == {"table": "written by a deployment"}
 
 
 @pytest.mark.parametrize("keep_going", [True, False])

@@ -77,6 +77,13 @@ def test_the_swarm_waits_for_the_data_of_a_registry_that_its_services_need():
     assert "comes first, because other services pull" in late.lines[1]
 
 
+@pytest.mark.parametrize(("containers", "postponed"), [([], {}), (["a.1"], {"w1": ["a"]})])
+def test_other_content_that_a_task_uses_is_replaced_when_the_swarm_runs(containers, postponed):
+    side = {"files": 1, "size": 1, "newest": ""}
+    content = {"present": side, "backup": side, "containers": containers, "can_wait": True}
+    assert planned({"a": 1}, None, state="worker", action="replaced", other_content=content).postponed == postponed
+
+
 def test_a_surviving_node_gets_its_data_first_and_a_rerun_keeps_the_decision():
     assert not planned({"a": 1000}, {"a": True}, state="worker").postponed
     assert not planned({"a": 1000}, None, state="worker").postponed
@@ -90,7 +97,7 @@ def test_a_surviving_node_gets_its_data_first_and_a_rerun_keeps_the_decision():
     [
         ({"data": [entry("a")]}, ""),
         ({"data": [entry("a", "failed", problem="damaged")]}, "damaged"),
-        ({"data": [entry("a", "kept", was_postponed=True)]}, "-e restore_data=volume/a -e swarm_recovery_point=ID"),
+        ({"data": [entry("a", "failed", was_postponed=True, problem="it has other content")]}, "other content"),
         ({"unreachable": True}, "did not answer"),
     ],
 )

@@ -8,8 +8,10 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import BindSource, Ledger
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import ContentChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.tests.unit import hosts
@@ -59,6 +61,39 @@ def test_a_failed_copy_holds_back_its_service_and_does_not_end_the_run():
     found = plan.restored(play)
     assert (found.failures, found.held_back) == ([], ["service/db"])
     assert found.problems[0] == "w1: volume db of db was not restored. No image."
+
+
+def choice_of(take, keep):
+    point = point_of(DB, db="load")
+    dummy, play = planned(point)
+    options = {**play.options, "swarm_data_take_backup": take, "swarm_data_keep_content": keep}
+    return ContentChoice(dataclasses.replace(play, options=options)).option_for(point, [DB.data], ["db"])
+
+
+def test_the_more_exact_choice_wins_and_a_contradiction_is_refused():
+    assert choice_of(["volume/other"], []) == "fail"
+    assert choice_of(["all"], ["service/db"]) == "keep"
+    assert choice_of(["volume/db"], ["service/db"]) == "set_aside"
+    with pytest.raises(Refused, match="only one of them"):
+        choice_of(["all"], ["all"])
+
+
+def test_other_content_is_shown_beside_the_backup_with_a_command_for_each_choice():
+    content = {
+        "present": {"files": 3, "size": 2000, "newest": "2026-02-01T00:00:00Z"},
+        "backup": {"files": None, "size": 5000000, "newest": "2026-01-31T00:00:00Z"},
+        "containers": ["compose-db"],
+    }
+    result = {"w1": {"data": [{"kind": "volume", "source": "db", "action": "failed", "other_content": content}]}}
+    plan, play = planned(point_of(DB, db="load"), data_checked=result, data_restored=result)
+    play.command = "ansible-playbook site.yml"
+    for lines in (plan.checked(play).lines, plan.restored(play).problems):
+        text = " ".join(lines)
+        assert "3 files, 2 kB, newest change 2026-02-01" in text and "a dump of 5.0 MB, made 2026-01-31" in text
+        assert "ansible-playbook site.yml -e swarm_data_take_backup=volume/db -e restore_confirmed=true" in text
+        assert "ansible-playbook site.yml -e swarm_data_keep_content=volume/db -e restore_confirmed=true" in text
+        assert "stop compose-db" in text
+    assert plan.restored(play).held_back == ["service/db"]
 
 
 def test_the_plan_says_that_an_old_dump_lacks_the_files_of_another_writer():

@@ -67,8 +67,12 @@ def test_only_a_later_decision_keeps_the_task_on_a_surviving_substitute(chosen, 
     assert home_of(planned(SUBSTITUTE, m1=survivor)) == home
 
 
+def test_stock_files_in_place_of_the_original_do_not_send_a_task_to_its_substitute():
+    assert planned(SUBSTITUTE, w1=DataCopy("volume", "db", created=10, filled=10)) == planned(SUBSTITUTE)
+
+
 def test_other_data_that_survives_in_place_of_the_original_is_not_chosen():
-    survivor = DataCopy("volume", "db", created=10, filled=10)
+    survivor = DataCopy("volume", "db", created=10, filled=10, lineage="other", replaced=["original"])
     assert planned(SUBSTITUTE, w1=survivor)["w1"] == [survivor]
 
 

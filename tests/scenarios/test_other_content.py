@@ -1,0 +1,84 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""restore on a new host that already has content where the data belongs."""
+
+from __future__ import annotations
+
+import re
+
+from helpers import markers
+from helpers.markers import Site
+
+RESTORE = ("restore", "swarm_recovery_point=latest")
+HOME = "/home/labuser"
+ATTACH_DISK = "mkdir -p /var/lib/docker/disk/files /mnt/disk && mount --bind /var/lib/docker/disk /mnt/disk"
+
+
+def replace_host(lab):
+    address = lab.hosts["m1"].address
+    lab.rm("m1")
+    return lab.add("m1", address=address)
+
+
+def offered(run):
+    """The variables of the printed command that takes the backup."""
+    command = re.findall(r"set the content aside, run: (.*?)(?:\\n|$)", run.stdout, re.MULTILINE)[-1]
+    return re.findall(r"-e (\S+)", command)
+
+
+def test_a_provisioned_host_gets_the_backup_only_by_choice(lab_factory, playbook, tmp_path, engine):
+    with lab_factory(1, 0, engine=f"{engine}+readme") as lab:
+        site = Site(lab, playbook, tmp_path / "points")
+        host = lab.hosts["m1"]
+        host.run(f"{ATTACH_DISK}; mkdir /srv/uploads /srv/proxy /srv/certs; echo key > /srv/certs/site.key")
+        sources = {"db": "db", "own": "own", "uploads": "/srv/uploads", "home": HOME, "disk": "/mnt/disk/files"}
+        for name, source in sources.items():
+            markers.create(host, name, source)
+        markers.create(host, "proxy", "/srv/proxy", "--mode=global")
+        markers.create(host, "plain", "plain", "--mount=type=bind,source=/srv/certs,target=/certs,readonly")
+        tasks = markers.tasks(lab, 7)
+        site.run("backup_data", "swarm_data_bind_mounts=true")
+        markers.overwrite(lab, tasks["disk.1"], "newer")
+        detached = (host.docker_directory / "disk").rename(lab.files.directory / "detached")
+        host = replace_host(lab)
+        detached.rename(host.docker_directory / "disk")
+        host.run(f"{ATTACH_DISK}; for name in uploads proxy certs; do install -D /dev/null /srv/$name/.gitkeep; done")
+        host.run(f"touch {HOME}/.profile; echo '# of the new host' >> {HOME}/.ssh/authorized_keys")
+        for name in ("db", "own"):
+            host.docker("run", "--rm", f"--volume={name}:/data", "busybox", "sh", "-c", "echo fresh > /data/id")
+
+        first = site.run(*RESTORE, "restore_confirmed=true", "swarm_data_keep_content=service/own", check_rc=False)
+
+        assert first.rc == 2 and "On the host: 1 file, 6 B" in first.stdout, first.readable()[-6000:]
+        assert markers.tasks(lab, 4).keys() == {"own.1", "disk.1", "plain.1", "proxy@m1"}
+        assert host.run("ls -A /srv/certs").stdout.split() == [".gitkeep", "site.key"]
+
+        second = site.run("restore", *offered(first))
+
+        expected = {**markers.identities(tasks), "disk.1": "newer", "own.1": "fresh"}
+        assert markers.identities(markers.tasks(lab, 7)) == expected
+        assert "volume plain is already restored" in second.stdout
+        assert host.run("cat /var/lib/docker/volumes/db.before-restore-*/_data/id").stdout == "fresh\n"
+        host.run(f"grep 'of the new host' {HOME}/.ssh/authorized_keys && ls /srv/uploads.before-restore-*/.gitkeep")
+        host.forget_connections()
+        site.run("backup_data", "swarm_data_bind_mounts=true")
+
+
+def test_the_backup_replaces_a_deployment_that_still_runs(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 0) as lab:
+        site = Site(lab, playbook, tmp_path / "points")
+        markers.create(lab.hosts["m1"], "db", "db")
+        before = markers.identities(markers.tasks(lab, 1))
+        site.back_up()
+        host = replace_host(lab)
+        host.docker("swarm", "init", f"--advertise-addr={host.address}")
+        markers.create(host, "db", "db")
+        hasty = markers.tasks(lab, 1)["db.1"].identity
+
+        plan = site.run(*RESTORE, "restore_replace_state=true", "restore_allow_other_cluster=true", check_rc=False)
+        assert plan.needs_confirmation, plan.readable()[-6000:]
+        site.run("restore", *offered(plan))
+
+        assert markers.identities(markers.tasks(lab, 1)) == before
+        assert host.run("cat /var/lib/docker/volumes/db.before-restore-*/_data/id").stdout.strip() == hasty

@@ -1,0 +1,248 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a restore does with content at its destination. Each copy is made by swarm_data_backup, with real restic."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import stat
+import time
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.data import identity, login_files
+from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup, swarm_storage_info
+from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
+from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Link, actions, bind, files, volume, write
+from ansible_collections.quorate.swarm.tests.unit.fake_docker import FakeDocker
+
+BACKED_UP = {"orders": "first", "photos/cat": "picture", "newest": Link("orders")}
+STOCK = {".gitkeep": ""}
+_PASSED_ON = ("kind", "source", "size", "created", "directories", "last_change")
+
+
+class Site(DataNode):
+    def back_up(self, data, **more):
+        given = {"kind": data["kind"], "source": data["source"], "lineage": "" if more.get("optional") else "shop"}
+        result = self.run_module(swarm_data_backup.main, groups=[{"data": [given], "method": "live"}], **self.options)
+        assert not result.get("failed"), result["msg"]
+        (stored,) = result["stored"]
+        (listed,) = json.loads(self.repository.restic("snapshots", "--json", stored["snapshot"]))
+        destination = {**given, **{name: stored[name] for name in _PASSED_ON}}
+        return {"snapshot": listed["id"], "entry": stored["entry"], "data": [destination], **more}
+
+    def recover(self, snapshot, choice="fail", **options):
+        return self.restore({**snapshot, "other_content": choice}, keep_going=True, **options)
+
+    def outcome(self, snapshot, choice="fail", **options):
+        (data,) = self.recover(snapshot, choice, **options)["data"]
+        return data["kept_because"] or data["action"]
+
+    def lose_data_root(self):
+        shutil.rmtree(self.root)
+        (self.root / "volumes").mkdir(parents=True)
+        self.volumes.clear()
+
+    def lose_everything(self):
+        self.lose_data_root()
+        shutil.rmtree(self.srv, ignore_errors=True)
+
+    def fill(self, data, content):
+        if data["kind"] == "volume":
+            self.add_volume(data["source"], content)
+            return self.data(data["source"])
+        write(self.srv / "shop", content)
+        return self.srv / "shop"
+
+    def undecided(self):
+        return self.run_module(swarm_storage_info.main)["storage"]["undecided"]
+
+
+@pytest.fixture(scope="module")
+def repository(tmp_path_factory):
+    return Repository(tmp_path_factory.mktemp("repository"))
+
+
+@pytest.fixture
+def site(tmp_path, api, monkeypatch, run_module, repository):
+    if not identity.birth_time(tmp_path):
+        pytest.skip("the temporary file system has no birth times")
+    FakeDocker(tmp_path / "command", monkeypatch)
+    made = Site(tmp_path, api, monkeypatch, run_module)
+    made.repository = repository
+    made.options = repository.options
+    monkeypatch.setattr(identity, "MACHINE_ID", tmp_path / "machine-id")
+    return made
+
+
+@pytest.fixture(params=["volume", "bind mount"])
+def data(request, site):
+    return volume("shop") if request.param == "volume" else bind(site.srv / "shop")
+
+
+@pytest.fixture
+def copy(site, data):
+    site.fill(data, BACKED_UP)
+    return site.back_up(data)
+
+
+only_paths = pytest.mark.parametrize("data", ["bind mount"], indirect=True)
+only_volumes = pytest.mark.parametrize("data", ["volume"], indirect=True)
+
+
+def test_other_content_waits_for_a_choice_and_is_then_set_aside(site, data, copy):
+    site.lose_everything()
+    path = site.fill(data, STOCK)
+    os.utime(path / ".gitkeep", (86400, 86400))
+    (planned,) = site.recover(copy, check=True)["data"]
+    assert planned["other_content"]["present"] == {"files": 1, "size": 0, "newest": "1970-01-02T00:00:00Z"}
+    assert planned["other_content"]["backup"].items() >= {"files": 2, "size": 12}.items()
+    assert site.undecided() == []
+
+    assert site.outcome(copy) == "failed" and files(path) == STOCK and site.undecided() == [data["source"]]
+
+    assert site.outcome(copy, "set_aside") == "replaced"
+    assert files(path) == BACKED_UP and site.undecided() == [] and list(site.folder.rglob(".gitkeep"))
+    write(path, {"orders": "newer"})
+    again = site.recover(copy, "set_aside")
+    assert actions(again) == ["kept"] and again["data"][0]["kept_because"] == "restored" and not again["changed"]
+
+
+def test_content_that_the_user_keeps_counts_as_the_data_from_then_on(site, data, copy):
+    site.lose_everything()
+    path = site.fill(data, STOCK)
+    assert [site.outcome(copy, choice) for choice in ("fail", "keep", "fail")] == ["failed", "chosen", "survived"]
+    assert files(path) == STOCK and site.undecided() == []
+
+
+def test_a_surviving_node_keeps_its_newer_data_without_the_repository(site, data, copy):
+    site.fill(data, {"orders": "newer"})
+    result = site.recover(copy, "set_aside", password="not needed")
+    assert actions(result) == ["kept"] and not result["changed"]
+
+
+@only_paths
+@pytest.mark.parametrize(("is_own_disk", "outcome"), [(True, "survived"), (False, "failed")])
+def test_another_machine_has_the_data_on_a_data_disk_but_not_in_its_image(site, data, is_own_disk, outcome):
+    if is_own_disk:
+        site.mount(site.srv)
+    site.fill(data, BACKED_UP)
+    copy = site.back_up(data)
+    site.fill(data, {"orders": "other"})
+    site.lose_data_root()
+    identity.MACHINE_ID.write_text("another machine")
+    assert site.outcome(copy) == outcome
+
+
+@only_paths
+def test_a_disk_that_is_attached_after_the_first_attempt_is_recognized(site, data, copy):
+    site.fill(data, {"orders": "newer"})
+    site.srv.rename(site.folder / "detached")
+    site.fill(data, STOCK)
+    assert site.outcome(copy) == "failed", "the record in the data root has outlived the directory"
+    shutil.rmtree(site.srv)
+    (site.folder / "detached").rename(site.srv)
+    assert site.outcome(copy) == "survived" and site.undecided() == []
+
+
+def test_the_record_of_a_linked_volume_does_not_vouch_for_a_new_directory(site):
+    site.add_linked_volume("shop", site.srv, BACKED_UP)
+    copy = site.back_up(volume("shop"))
+    shutil.rmtree(site.srv)
+    write(site.srv, STOCK)
+    assert site.outcome(copy) == "failed"
+
+
+@only_volumes
+def test_a_disk_that_was_rolled_back_continues_only_the_backups_before_it(site, data, copy):
+    shutil.copytree(site.root, site.folder / "disk snapshot", symlinks=True)
+    time.sleep(1.1)
+    site.fill(data, {"orders": "second"})
+    later = site.back_up(data)
+    shutil.rmtree(site.root)
+    (site.folder / "disk snapshot").rename(site.root)
+    assert [site.outcome(copy), site.outcome(later)] == ["survived", "failed"]
+    site.lose_everything()
+    assert [site.outcome(copy), site.outcome(later)] == ["restored", "failed"]
+
+
+@only_paths
+@pytest.mark.parametrize(
+    ("changes", "outcome"),
+    [
+        ({}, "identical"),
+        ({"further": "file"}, "identical"),
+        ({"orders": "FIRST"}, "failed"),
+        ({"newest": Link("photos")}, "failed"),
+    ],
+)
+def test_files_from_elsewhere_are_compared_with_the_backup(site, data, copy, changes, outcome):
+    site.lose_everything()
+    site.fill(data, {**BACKED_UP, **changes})
+    assert site.outcome(copy) == outcome
+
+
+@pytest.mark.parametrize(("content", "outcome"), [("mine", "identical"), ("else", "failed")])
+def test_a_single_file_is_compared_too(site, content, outcome):
+    write(site.srv, {"app.conf": "mine"})
+    copy = site.back_up(bind(site.srv / "app.conf"))
+    site.lose_everything()
+    write(site.srv, {"app.conf": content})
+    assert site.outcome(copy) == outcome
+
+
+@only_volumes
+def test_content_that_cannot_be_compared_is_not_used(site, data, copy):
+    site.lose_everything()
+    site.fill(data, STOCK)
+    assert site.outcome(copy, password="wrong") == "failed" and site.undecided() == ["shop"]
+
+
+@only_volumes
+def test_an_empty_volume_in_use_is_no_survivor_and_is_not_replaced_under_its_container(site, data, copy):
+    site.lose_everything()
+    path = site.fill(data, {})
+    site.start("shop.1", "shop", service="id-shop")
+    assert [site.outcome(copy), site.outcome(copy, "set_aside")] == ["failed", "failed"] and not files(path)
+
+
+@only_paths
+def test_stock_files_on_a_mount_inside_a_copy_need_a_choice(site, data, copy):
+    site.lose_everything()
+    site.mount(site.srv / "shop/photos", STOCK)
+    assert site.outcome(copy) == "failed"
+    site.recover(copy, "set_aside")
+    assert files(site.srv / "shop") == BACKED_UP
+
+
+def test_the_backup_of_a_home_directory_leaves_the_login_as_it_is(site, monkeypatch):
+    home = site.srv / "ops"
+    monkeypatch.setattr(login_files, "login_homes", lambda: {home})
+    write(home, {".ssh/authorized_keys": "old key", ".ssh/deploy": "secret", "letter": "text"})
+    home.chmod(0o777)
+    copy = site.back_up(bind(home))
+    site.lose_everything()
+    login = {".ssh/authorized_keys": "new key", ".ansible/tmp/module": "running"}
+    write(home, {**login, ".bashrc": "stock"})
+    home.chmod(0o750)
+    assert "authorized_keys" in str(site.recover(copy, "set_aside")["notes"])
+    assert files(home) == {**login, ".ssh/deploy": "secret", "letter": "text"}
+    assert stat.S_IMODE(home.stat().st_mode) == 0o750
+
+
+@only_paths
+def test_an_optional_copy_adds_what_is_missing_and_overwrites_nothing(site, data):
+    path = site.fill(data, BACKED_UP)
+    copy = site.back_up(data, optional=True)
+    (path / "orders").unlink()
+    assert site.outcome(copy) == "survived" and "orders" not in files(path), "its owner has deleted that file"
+    site.lose_everything()
+    stock = {"orders": "stock", "photos/dog": "own"}
+    site.fill(data, stock)
+    site.start("proxy", path)
+    assert f"another version of {path}/orders," in str(site.recover(copy)["notes"])
+    assert files(site.srv, everything=True) == {f"shop/{name}": text for name, text in {**BACKED_UP, **stock}.items()}
+    assert not site.recover(copy)["changed"]

@@ -110,6 +110,11 @@ def update_state(service: Json) -> str:
     return str((service.get("UpdateStatus") or {}).get("State") or "")
 
 
+def has_unfinished_update(service: Json) -> bool:
+    """Whether an update or a rollback is under way or paused, so that tasks may have an earlier spec."""
+    return update_state(service) in ("updating", "paused", "rollback_started", "rollback_paused")
+
+
 def has_all_tasks(service: Json, tasks: t.Iterable[Task] = ()) -> bool:
     """Whether all tasks of a service run, or have completed for good. A job only has to exist."""
     spec = service["Spec"]

@@ -13,12 +13,11 @@ from ..encoding import Json
 from ..redaction import redacted
 from .model import Task, seconds_since
 from .placement import ENDED, REPLACED
-from .running_tasks import by_position, desired_count, is_crash_looping
+from .running_tasks import by_position, desired_count, has_unfinished_update, is_crash_looping
 
 #: Seconds after which a task without an error counts as stuck. Allocation takes milliseconds, a pull may take long.
 _PATIENCE = {"new": 5}
 _USUAL_PATIENCE = 60
-_UNFINISHED_UPDATES = ("updating", "paused", "rollback_started", "rollback_paused")
 #: Errors often name the task, and then no two are equal.
 _MOST_PROBLEMS = 3
 #: In the error of a network whose subnet is in use (moby libnetwork/ipamapi).
@@ -42,7 +41,7 @@ def is_suspect(service: Json) -> bool:
     """Whether an entry of GET /services?status=true lacks tasks, or has an unfinished update."""
     status = service.get("ServiceStatus") or {}
     is_short = (status.get("RunningTasks") or 0) < desired_count(service)
-    return is_short or (service.get("UpdateStatus") or {}).get("State") in _UNFINISHED_UPDATES
+    return is_short or has_unfinished_update(service)
 
 
 def task_problems(service: Json, tasks: t.Iterable[Task]) -> list[TaskProblem]:

@@ -103,11 +103,20 @@ def pause_service(service: Region, spec: bytes, *, previous: bytes | None, reaso
 
 
 def create_task(
-    service: Region, cluster: Region, *, task_id: str, slot: int, placement: Json, now: int, is_delayed: bool = False
+    service: Region,
+    cluster: Region,
+    *,
+    task_id: str,
+    slot: int,
+    labels: t.Mapping[str, str],
+    placement: Json,
+    now: int,
+    is_delayed: bool = False,
 ) -> bytes:
     """Create a task as manager/orchestrator/task.go does, but with a placement of its own.
 
-    It has no spec version, because the scheduler places all tasks of one version by the rules of one of them.
+    `labels` are those of the service without an earlier parking or hold; templates can read them.
+    The task has no spec version, because the scheduler places all tasks of one version by the rules of one of them.
     A delayed task gets a node, and starts after the restart delay (manager/orchestrator/taskinit).
     """
     spec = service.part(3)
@@ -121,7 +130,7 @@ def create_task(
         (3, _placed(spec.part(2), placement)),
         (4, service.part(1).octets()),
         (5, slot),
-        (8, spec.part(1).octets()),
+        (8, _labelled(spec.part(1), labels)),
         (9, message((1, timestamp), (3, b"created"))),
         (10, _COMPLETE if is_job else desired),
         (12, _endpoint(spec)),

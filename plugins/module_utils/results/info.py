@@ -218,11 +218,15 @@ class ApplicationsInfo:
     listening: list[str] | None  #: such as 8080/tcp; None if unknown
     local_networks: list[LocalNetwork] = dataclasses.field(default_factory=list)
     engine_started: str = ""  #: a time that changes with each start of the engine; empty if unknown
+    #: By the ID of a local task, the ports that its container was created to publish, such as 80/tcp.
+    container_ports: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     history: list[Task] = dataclasses.field(default_factory=list)
     running: list[str] = dataclasses.field(default_factory=list)  #: task IDs
     on_probation: list[str] = dataclasses.field(default_factory=list)  #: IDs of running tasks that have just started
     plugins: list[str] = dataclasses.field(default_factory=list)  #: IDs of the services that have no containers
     published: list[PublishedPort] = dataclasses.field(default_factory=list)
+    #: By service ID, the container ports that all its tasks should publish in host mode.
+    host_mode_ports: dict[str, list[str]] = dataclasses.field(default_factory=dict)
 
 
 #: The kinds of StartProblem.

@@ -21,12 +21,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import task_causes
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import start_advice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import DataService, start_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 
 BELOW_REPLICAS = "service_below_replicas"
 PORT_CLOSED = "published_port_closed"
+HOST_PORT_MISSING = "host_port_missing"
 ENDED_CLEANLY = "its task exited with status 0, and its restart policy starts no other"
 #: The protocols whose sockets swarm_info lists.
 _LISTED_PROTOCOLS = ("tcp", "udp")
@@ -34,7 +35,7 @@ _LISTED_PROTOCOLS = ("tcp", "udp")
 
 def problems(seen: Observation, unproven: t.Collection[Task] = ()) -> list[Problem]:
     """Return the problems of the services. The tasks in `unproven` do not count as running."""
-    return [*_missing_tasks(seen, unproven), *_closed_ports(seen)]
+    return [*_missing_tasks(seen, unproven), *_closed_ports(seen), *_missing_host_ports(seen)]
 
 
 def ended_unnoticed(seen: Observation) -> list[Task]:
@@ -191,3 +192,42 @@ def _closed_ports(seen: Observation) -> t.Iterator[Problem]:
                 hosts=tuple(closed),
                 broken=len(closed),
             )
+
+
+def _missing_host_ports(seen: Observation) -> t.Iterator[Problem]:
+    """Find the running containers that lack a port which their service publishes in host mode."""
+    if seen.applications is None:
+        return
+    running = set(seen.applications.running)
+    lacking: dict[tuple[str, str], list[str]] = collections.defaultdict(list)
+    for task in seen.history:
+        host = seen.hosts.get(task.node_id, "")
+        facts = seen.swarm.infos[host].facts.applications if host in seen.swarm.infos else None
+        if task.id not in running or task.service_id not in seen.specs:
+            continue
+        if facts is None or task.id not in facts.container_ports:
+            continue
+        wanted = set(seen.applications.host_mode_ports.get(task.service_id, ()))
+        for port in sorted(wanted.difference(facts.container_ports[task.id])):
+            lacking[task.service_id, port].append(host)
+    for (service_id, port), task_hosts in lacking.items():
+        name = seen.specs[service_id]["Name"]
+        hosts = sorted(set(task_hosts))
+        yield Problem(
+            HOST_PORT_MISSING,
+            f"{name} {port}",
+            f"the service publishes this container port in host mode, but runs without it on {', '.join(hosts)}",
+            _new_task_advice(seen, service_id),
+            severity="warning",
+            service=name,
+            hosts=tuple(hosts),
+            broken=len(task_hosts),
+        )
+
+
+def _new_task_advice(seen: Observation, service_id: str) -> str:
+    """Say how to replace the running tasks of a service without moving them away from their data."""
+    data = DataService.of(seen, service_id)
+    if data is not None and len(data.homes) > 1:
+        return "Only a new task gets the port. Reboot these hosts with quorate.swarm.maintain, which keeps tasks on their data"
+    return f"Only a new task gets the port, so {start_advice(seen, service_id)}"

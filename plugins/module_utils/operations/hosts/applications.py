@@ -16,7 +16,7 @@ import typing as t
 from ...data.locations import service_of
 from ...encoding import Json
 from ...engine.activity import idle_count, resting_tasks
-from ...engine.client import Engine
+from ...engine.client import QUICK, Engine
 from ...engine.model import TASK_ID_LABEL, Node, Task, subnets_of
 from ...engine.placement import REPLACED
 from ...engine.running_tasks import (
@@ -24,11 +24,12 @@ from ...engine.running_tasks import (
     by_service,
     completed_count,
     desired_count,
+    has_unfinished_update,
     is_on_probation,
     running_tasks,
     with_true_counts,
 )
-from ...errors import QuorumLost, TimedOut, Unsettled
+from ...errors import EngineError, QuorumLost, TimedOut, Unsettled
 from ...host.listening import listening_ports
 from ...module import Host
 from ...moment import seconds_of
@@ -77,6 +78,7 @@ def application_facts(host: Host, services: Services | None, *, is_worker: bool 
         local_networks=[LocalNetwork(network["Name"], subnets_of(network)) for network in networks],
         # The engine creates this network anew at each start. Only live-restore would keep it, and Swarm forbids that.
         engine_started=next((network.get("Created") or "" for network in networks if network["Name"] == "bridge"), ""),
+        container_ports=_container_ports(host.engine, started),
     )
     if services is None:
         return own
@@ -89,6 +91,7 @@ def application_facts(host: Host, services: Services | None, *, is_worker: bool 
         running=[task.id for task in services.running],
         on_probation=[task.id for task in services.running if is_on_probation(task)],
         published=[port for service in services.listed for port in _published_ports(service)],
+        host_mode_ports=_host_mode_ports(services.listed),
     )
 
 
@@ -106,6 +109,34 @@ def _published_ports(service: Json) -> list[PublishedPort]:
             mode = port.get("PublishMode") or "ingress"
             published.append(PublishedPort(service["ID"], port["PublishedPort"], protocol, mode))
     return published
+
+
+def _host_mode_ports(services: t.Iterable[Json]) -> dict[str, list[str]]:
+    """List by service ID the container ports that every task should publish on its own node."""
+    found: dict[str, list[str]] = {}
+    for service in services:
+        for port in (service["Spec"].get("EndpointSpec") or {}).get("Ports") or ():
+            if port.get("PublishMode") == "host" and port.get("TargetPort") and not has_unfinished_update(service):
+                found.setdefault(service["ID"], []).append(f"{port['TargetPort']}/{port.get('Protocol') or 'tcp'}")
+    return found
+
+
+def _container_ports(engine: Engine, containers: t.Iterable[Json]) -> dict[str, list[str]]:
+    """List by task ID the ports that its container was created to publish. An unreadable container is left out.
+
+    The open ports in the list of containers would not do: Docker opens none on an internal or the host's network.
+    """
+    found = {}
+    with contextlib.suppress(Unsettled):  # a stuck container does not answer, and the others may be stuck too
+        for container in containers:
+            task_id = (container.get("Labels") or {}).get(TASK_ID_LABEL)
+            if not task_id:
+                continue
+            with contextlib.suppress(EngineError):  # it has just been removed
+                path = f"/containers/{container['Id']}/json"
+                details = engine.call("GET", path, attempted="inspect a container", timeout=QUICK)
+                found[task_id] = sorted(details["HostConfig"].get("PortBindings") or ())
+    return found
 
 
 def await_services(

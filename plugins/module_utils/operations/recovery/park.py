@@ -23,7 +23,7 @@ from ...engine.host_storage import HostStorage
 from ...engine.model import Task, is_job
 from ...engine.placement import ENDED, REPLACED, SchedulerNode, constraints_of, qualifies
 from ...engine.purpose import JOB, Purpose, purpose_of, restart_condition
-from ...engine.running_tasks import by_position, by_service, is_restarted
+from ...engine.running_tasks import by_position, by_service, has_unfinished_update, is_restarted
 from ...engine.storage import Policy, local_data, mounts_of, rendered
 from ...moment import moment
 from ...raft import edits
@@ -55,7 +55,6 @@ from ...workloads.workload import Workloads
 from .renaming import Renaming
 
 _REASON = "parked after a forced new cluster; the playbook quorate.swarm.bring_nodes_back releases it"
-_UNFINISHED = ("updating", "paused", "rollback_started", "rollback_paused")
 
 
 class ParkingPlan:
@@ -392,6 +391,7 @@ class ParkingPlan:
             cluster,
             task_id=slot.standby,
             slot=slot.number,
+            labels=service["Spec"]["Labels"],
             placement=placement,
             now=int(time.time()),
             is_delayed=is_delayed,
@@ -494,7 +494,7 @@ class ParkingPlan:
         if last is None:
             node = held.node if held is not None and number in held.slots else ""
             return ParkedSlot(number, "", node=node, hostname=self._workloads.hostname(node))
-        is_updating = service["UpdateStatus"]["State"] in _UNFINISHED
+        is_updating = has_unfinished_update(service)
         outdated = is_updating and has_other_spec(self._stored.tasks[last.id], self._stored.services[service["ID"]])
         return ParkedSlot(number, "", last.id, last.node_id, self._workloads.hostname(last.node_id), outdated=outdated)
 

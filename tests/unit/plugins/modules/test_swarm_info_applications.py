@@ -201,3 +201,25 @@ def test_the_wait_ends_when_all_nodes_confirm_that_a_service_cannot_start(
 ) -> None:
     swarm.add(age, age, state="rejected", desired="shutdown", error=error)
     assert (swarm.waited(unstartable_services=expected) > 100) is waits
+
+
+@pytest.mark.parametrize(("update", "is_owed"), [("rollback_completed", True), ("updating", False), ("paused", False)])
+def test_tasks_owe_their_host_ports_unless_an_update_is_unfinished(swarm: Swarm, update: str, is_owed: bool) -> None:
+    ports = [{"TargetPort": 53, "Protocol": "udp", "PublishMode": "host"}, {"TargetPort": 80, "PublishMode": "ingress"}]
+    swarm.service["Spec"]["EndpointSpec"] = {"Ports": ports}
+    swarm.service["UpdateStatus"] = {"State": update}
+    facts = swarm.info(gather=["applications"])["applications"]
+    assert facts["host_mode_ports"] == ({"id-db": ["53/udp"]} if is_owed else {})
+
+
+def test_the_ports_of_a_removed_container_are_unknown(swarm: Swarm) -> None:
+    answers = {
+        "removed": [404, {"message": "No such container"}],
+        "closed": [200, {"HostConfig": {"PortBindings": None}}],
+        "open": [200, {"HostConfig": {"PortBindings": {"80/tcp": [{"HostPort": "8080"}]}}}],
+    }
+    for name, answer in answers.items():
+        listed = {"Id": name, "State": "running", "Created": 0, "Labels": {"com.docker.swarm.task.id": name}}
+        swarm.api.answers["/containers/json"][1].append(listed)
+        swarm.api.answers[f"/containers/{name}/json"] = answer
+    assert swarm.info(gather=["applications"])["applications"]["container_ports"] == {"closed": [], "open": ["80/tcp"]}

@@ -20,7 +20,9 @@ JOURNALD = message((1, b"journald"))
 
 
 def task_of(service, cluster=b""):
-    entry = edits.create_task(Region.of(service), Region.of(cluster), task_id="new", slot=1, placement={}, now=1)
+    entry = edits.create_task(
+        Region.of(service), Region.of(cluster), task_id="new", slot=1, labels={}, placement={}, now=1
+    )
     return Region.of(entry).part(2).part(4)
 
 

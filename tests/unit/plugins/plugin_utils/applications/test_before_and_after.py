@@ -243,3 +243,25 @@ def test_a_warning_about_every_node_is_one_line_but_a_statistic_for_each() -> No
     assert [each.subject for each in plan.stats.problems] == ["n0", "n1"]
     (line,) = [line for line in plan.lines if "ipvs_missing" in line]
     assert line.startswith("WARNING ipvs_missing (n0, n1): ")
+
+
+def with_host_port(container_ports: list[str] | None) -> Results:
+    """A swarm in which s1 publishes 80/tcp in host mode. None stands for a container that could not be read."""
+    results = swarm()
+    results["n0"]["applications"]["host_mode_ports"] = {"id-s1": ["80/tcp"]}
+    if container_ports is not None:
+        results["n1"]["applications"]["container_ports"] = {"id-s1.1@n1": container_ports}
+    return results
+
+
+@pytest.mark.parametrize(("ports", "lacks"), [([], True), (["80/udp"], True), (["80/tcp"], False), (None, False)])
+def test_a_container_that_has_lost_its_host_port_fails_the_run(ports: list[str] | None, lacks: bool) -> None:
+    assert verdict(with_host_port(["80/tcp"]), with_host_port(ports)) == ({"host_port_missing": True} if lacks else {})
+
+
+def test_a_host_port_that_was_already_missing_fails_only_a_restore() -> None:
+    broken = with_host_port([])
+    assert verdict(broken, broken) == {"host_port_missing": False}
+    assert verdict(broken, broken, all_services=True) == {"host_port_missing": True}
+    (problem,) = phases.decide(play_of(broken, broken), Expected(), may_wait=False).stats.problems
+    assert problem.remedy.endswith("docker service update --constraint-add node.id==id-n1 --force s1")

@@ -300,3 +300,18 @@ def test_a_global_server_that_had_exited_loses_the_history_that_keeps_it_down(st
 def test_what_ran_in_the_archive_is_a_server_unless_it_was_a_job(store, label, servers):
     make_job(store, condition=1, label=label)
     assert archived_servers(store.read()) == servers
+
+
+@pytest.mark.parametrize("parkings", [1, 2])
+def test_a_standby_task_equals_the_task_that_the_engine_made(store, parkings):
+    """Task{service_id=4, slot=5, service_annotations=8, desired_state=10, endpoint=12, log_driver=13} in moby/swarmkit."""
+
+    def fields(task):
+        messages = [task.part(4), task.part(8), task.part(12).part(1), task.part(13)]
+        return [task.integer(5), task.integer(10), *(part.octets() for part in messages)]
+
+    for dummy in range(parkings):
+        store.write(store.plan().entries())
+    (slot,) = store.parking().slots
+    tasks = store.read().tasks
+    assert fields(tasks[slot.standby]) == fields(tasks[slot.task])

@@ -112,6 +112,17 @@ options:
             type: str
             default: ""
             version_added: 1.2.0
+          route:
+            description: As M(quorate.swarm.swarm_data_backup) returns it. A restore creates the links and directories that are missing.
+            type: list
+            elements: dict
+            default: []
+            version_added: 1.4.0
+          mount_point:
+            description: The mount point of its former file system. A restore warns if the data goes to a file system above that.
+            type: str
+            default: ""
+            version_added: 1.4.0
           parents:
             description: C(UID:GID:MODE) for the directories above its path that have to be created, the nearest first.
             type: list

@@ -57,6 +57,7 @@ data: {description: As of M(quorate.swarm.swarm_data_restore)., returned: succes
 images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: str}
 skipped_images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: dict, version_added: 1.3.0}
 failed_images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: dict}
+created_paths: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: dict, version_added: 1.4.0}
 missing_paths: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: str}
 notes: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: str}
 staged: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: dict}

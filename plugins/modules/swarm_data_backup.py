@@ -222,6 +222,12 @@ stored:
       elements: str
       version_added: 1.4.0
     last_change: {description: "A change time that its content had reached, in seconds since 1970.", type: int, version_added: 1.4.0}
+    route:
+      description: If its path has a symbolic link, the C(path), C(owner), C(mode) and C(link) of each directory and link on the way.
+      type: list
+      elements: dict
+      version_added: 1.4.0
+    mount_point: {description: The mount point of its local file system., type: str, version_added: 1.4.0}
     selinux_label: {description: "The SELinux label of its root, or empty.", type: str, version_added: 1.2.0}
     parents:
       description: For a path of the host, C(UID:GID:MODE) of each directory above it, the nearest first.

@@ -129,6 +129,16 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  routes:
+    description: Mounted paths without a snapshot of their own. The links and directories that lead to them are created if they are missing.
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.4.0
+    suboptions:
+      source: {description: The path., type: str, required: true}
+      route: {description: "As O(snapshots[].data[].route).", type: list, elements: dict, default: []}
+      disposable: {description: Also create the directory that the path leads to., type: bool, default: false}
   run:
     description:
       - Names the playbook run in the data lock of the host, so that a run that is refused can name it.
@@ -197,6 +207,11 @@ failed_images:
   returned: success
   type: dict
   version_added: 1.1.0
+created_paths:
+  description: The target of each new symbolic link, by its path. It is empty for a new disposable directory.
+  returned: success
+  type: dict
+  version_added: 1.4.0
 missing_paths:
   description:
     - The entries of O(required_paths) that do not exist after the restore.
@@ -240,6 +255,7 @@ from ..module_utils.argspec import DAEMON, DOCKER, WAIT
 from ..module_utils.data.locations import DATA_OPTIONS
 from ..module_utils.data.lock import RUN_OPTION
 from ..module_utils.data.repository import REPOSITORY_OPTIONS
+from ..module_utils.data.routes import ROUTE_OPTION
 from ..module_utils.module import run
 from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
 from ..module_utils.operations.data.restore import restore_data
@@ -277,6 +293,16 @@ ARGUMENTS: dict[str, t.Any] = {
     "cluster_id": {"type": "str"},
     "undo": {"type": "str", "default": ""},
     "postponed": {"type": "list", "elements": "str", "default": []},
+    "routes": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {
+            "source": {"type": "str", "required": True},
+            "route": ROUTE_OPTION,
+            "disposable": {"type": "bool", "default": False},
+        },
+    },
     "required_paths": {"type": "list", "elements": "str", "default": []},
 }
 

@@ -361,6 +361,7 @@ data:
     links: {description: The real path of each source of a bind mount that has a symbolic link in it., type: dict}
     remotes: {description: An identifier of the storage behind each network volume and network mount point., type: dict}
     anonymous_mounts: {description: The anonymous volumes with content below other mounts of tasks., type: list, elements: dict, version_added: 1.3.0}
+    routes: {description: The directories and symbolic links on the way to each local path that a task mounts., type: dict, version_added: 1.4.0}
     read_only_paths: {description: "Why each read-only bind mount of a task is backed up only by name, if it is.", type: dict, version_added: 1.3.0}
     standalone: {description: "The name, image and mounts of each started standalone container.", type: list, elements: dict, version_added: 1.3.0}
     postgresql_volumes: {description: The volumes in use that have a PostgreSQL cluster., type: list, elements: str, version_added: 1.3.0}

@@ -17,12 +17,15 @@ import typing as t
 from pathlib import Path
 
 from ..encoding import Json
-from ..engine.storage import LocalData, bound_path, is_network_file_system
+from ..engine.storage import LocalData, is_network_file_system
 from ..errors import CopyFailed
 from ..host import mounts as mount_table
 from . import trees
 from .locations import Location, Volumes
 from .network import SERVER_ENTRIES
+from .route_plan import RoutePlan, parse_route
+from .routes import links_of
+from .shares import is_stalled
 from .staging import Staging
 
 
@@ -64,26 +67,33 @@ class RestoreDestination:
 class RestoreLayout:
     """The snapshots of a module's options on this host. `downloads` has those that are authoritative for any path."""
 
-    def __init__(self, volumes: Volumes, snapshots: t.Iterable[Json], spared: t.Iterable[Path] = ()) -> None:
+    def __init__(
+        self, volumes: Volumes, snapshots: t.Iterable[Json], spared: t.Iterable[Path] = (), *, replaces: bool = False
+    ) -> None:
         """`spared` are real paths that stay as they are when the data around them is replaced."""
         self._volumes = volumes
         self._spared = set(spared)
+        #: The recorded links that this host lacks. All paths of the layout assume that they exist.
+        self.routes = RoutePlan(volumes.root)
         downloads = [Download(snapshot) for snapshot in snapshots]
         requests = [
             (download, data, volumes.locate(data)) for download in downloads for data in download.snapshot["data"]
         ]
+        links = self._plan_routes(requests, replaces=replaces)
+        requests = [(download, data, self._relocated(location)) for download, data, location in requests]
         locations = [request[2] for request in requests]
         #: The paths that belong to a copy: its real path, and its source if that is a link.
-        self._sources = {path for location in locations for path in _sources(location)}
+        self._sources = {path for location in locations for path in self._sources_of(location)}
         #: The directories and links through which services reach the copies.
-        self._approaches = {path for location in locations for path in _approach(location)}
+        self._approaches = {path for location in locations for path in self._approach(location)} | links
         self._mounts = {
             path: kind
             for path, kind in mount_table.mount_points().items()
-            if not self._sources.isdisjoint(path.parents) and os.path.lexists(path)  # a later mount may hide it
+            if not self._sources.isdisjoint(path.parents)
+            and (is_stalled(path) or os.path.lexists(path))  # a later mount may hide it
         }
         self._holes: dict[Path, set[Path]] = collections.defaultdict(set)
-        for hole in (*self._sources, *self._mounts, *filter(os.path.islink, self._approaches)):
+        for hole in (*self._sources, *self._mounts, *filter(os.path.islink, self._approaches), *links):
             for parent in hole.parents:
                 self._holes[parent].add(hole)
         self._owners: dict[Path, tuple[Download, Staging]] = {}
@@ -135,7 +145,47 @@ class RestoreLayout:
 
     def reached_through(self, path: Path) -> list[Download]:
         """The downloads with a destination whose source leads through this directory or link."""
-        return [destination.download for destination in self.destinations if path in _approach(destination.location)]
+        return [
+            destination.download for destination in self.destinations if path in self._approach(destination.location)
+        ]
+
+    def _plan_routes(self, requests: t.Sequence[tuple[Download, Json, Location]], *, replaces: bool) -> set[Path]:
+        """Plan the missing links to the copies, and return the recorded links that this host will have.
+
+        No new link may cause the replacement of content that was not requested.
+        """
+        requested = {request[2].path for request in requests}
+        links = set()
+        for download, data, location in requests:
+            route = parse_route(data)
+            if not route or location.named_path is None:
+                continue
+            end = self.routes.follow(location.named_path, route)[-1]
+            is_foreign = replaces and not download.is_optional and requested.isdisjoint((end, *end.parents))
+            if not (is_foreign and trees.has_content(end)):
+                self.routes.add(location.named_path, route)
+            recorded = links_of(route)
+            for path in self.routes.follow(location.named_path):
+                if recorded.get(path) == self.routes.link_at(path):
+                    links.add(path)
+        return links
+
+    def _relocated(self, location: Location) -> Location:
+        if location.named_path is None or location.is_network:
+            return location
+        return dataclasses.replace(location, path=self.routes.follow(location.path)[-1])
+
+    def _real_entry(self, path: Path) -> Path:
+        """Resolve the symbolic links in a path, except in its last component."""
+        return Path(os.path.realpath(self.routes.follow(path.parent)[-1]), path.name)
+
+    def _sources_of(self, location: Location) -> list[Path]:
+        named = location.named_path
+        return [location.path, self._real_entry(named)] if named else [location.path]
+
+    def _approach(self, location: Location) -> list[Path]:
+        named = location.named_path
+        return [self._real_entry(parent) for parent in named.parents] if named else []
 
     def _staging(self, download: Download, location: Location) -> Staging:
         holes = set(self._holes.get(location.path, ()))
@@ -160,27 +210,6 @@ class RestoreLayout:
 
 def _depth(download: Download) -> int:
     return min(len(staging.location.path.parts) for staging in download.stagings)
-
-
-def _named_path(location: Location) -> Path | None:
-    """The path of the host as the service gives it, with its links."""
-    named = bound_path(location.options) if location.data.kind == "volume" else location.data.source
-    return Path(os.path.normpath(named)) if named else None
-
-
-def _real_entry(path: Path) -> Path:
-    """Resolve the symbolic links in a path, except in its last component."""
-    return Path(os.path.realpath(path.parent), path.name)
-
-
-def _sources(location: Location) -> list[Path]:
-    named = _named_path(location)
-    return [location.path, _real_entry(named)] if named else [location.path]
-
-
-def _approach(location: Location) -> list[Path]:
-    named = _named_path(location)
-    return [_real_entry(parent) for parent in named.parents] if named else []
 
 
 def _is_file(path: Path) -> bool:

@@ -56,6 +56,12 @@ class Location:
         return self.data.kind == "volume" and not bound_path(self.options) and not self.is_network
 
     @property
+    def named_path(self) -> Path | None:
+        """The path of the host as the service gives it, with its links."""
+        named = bound_path(self.options) if self.data.kind == "volume" else self.data.source
+        return Path(os.path.normpath(named)) if named else None
+
+    @property
     def is_private_mount(self) -> bool:
         """Whether only this process sees its path, and the engine does not."""
         return self.path.parent == network.MOUNT_POINTS

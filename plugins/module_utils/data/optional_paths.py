@@ -25,6 +25,13 @@ _OF_SYSTEM = re.compile(
     r"/usr|/var|/var/lib|/(boot|lib|lib64|usr/lib|usr/lib64|var/lib/docker)(/.*)?"
     r"|/etc/(passwd|group|g?shadow|ssh|docker|systemd)|/var/log/(syslog|messages|secure|auth\.log|kern\.log)"
 )
+#: The system paths of engine/storage.py at which users keep files that a new host lacks.
+_OWN_FILES = re.compile(r"/(usr/bin|usr/local/bin|usr/share/zoneinfo|etc/ssl/certs)/.+|/etc/timezone")
+
+
+def may_be_own_file(source: str) -> bool:
+    """Whether a system path gets an optional copy if it is a small regular file."""
+    return _OWN_FILES.fullmatch(source) is not None
 
 
 def is_of_system(source: str) -> bool:
@@ -42,7 +49,8 @@ def why_unfit(source: str) -> str:
         return SPANS_FILE_SYSTEMS
     try:
         status = path.stat()
-        if not (stat.S_ISDIR(status.st_mode) or stat.S_ISREG(status.st_mode)):
+        is_own_directory = stat.S_ISDIR(status.st_mode) and not may_be_own_file(source)
+        if not (is_own_directory or stat.S_ISREG(status.st_mode)):
             return OF_SYSTEM
         sizes = list(itertools.islice(entry_sizes(path), MOST_ENTRIES + 1)) if path.is_dir() else [status.st_size]
     except FileNotFoundError:

@@ -9,6 +9,7 @@ import dataclasses
 
 from ..data.lineage import Lineage
 from ..data.lock import Holder
+from ..data.routes import Waypoint
 from ..engine.activity import Activity
 from ..engine.host_storage import HostStorage
 from ..engine.model import Task
@@ -127,5 +128,7 @@ class DataInfo:
     #: For each of these that has no file outside other mounts and volumes, the real paths of those.
     bare_parents: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     standalone: list[StandaloneContainer] = dataclasses.field(default_factory=list)  #: those that are started
+    #: Of the paths that tasks mount, and those of bound volumes.
+    routes: dict[str, list[Waypoint]] = dataclasses.field(default_factory=dict)
     postgresql_volumes: list[str] = dataclasses.field(default_factory=list)
     anonymous_mounts: list[AnonymousMount] = dataclasses.field(default_factory=list)

@@ -81,6 +81,8 @@ class DataRestoreResult:
     notes: list[str] = dataclasses.field(default_factory=list)  #: sentences on the mounts inside the restored data
     staged: list[StagedData] = dataclasses.field(default_factory=list)
     skipped_images: dict[str, str] = dataclasses.field(default_factory=dict)  #: like failed_images, for optional ones
+    #: The target of each new link by its path; empty for a new disposable directory.
+    created_paths: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass

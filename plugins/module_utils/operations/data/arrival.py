@@ -32,6 +32,7 @@ _FIXED = {
     "undo": "",
     "postponed": (),
     "services": (),
+    "routes": (),
     "run": None,
 }
 

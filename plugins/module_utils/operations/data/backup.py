@@ -26,6 +26,7 @@ from ...data.parent_directories import describe_parents
 from ...data.private import PrivatePlaces, stray_secret
 from ...data.repository import STREAM, DataSnapshot
 from ...data.restore_records import RestoreRecords
+from ...data.routes import LocalPaths, links_of
 from ...data.scripts import ENDING_TIME
 from ...data.selinux import label_of
 from ...data.streams import store_chunks
@@ -348,8 +349,10 @@ class DataBackup:
 
     def _record(self, items: t.Sequence[Item], method: str, created: str, snapshot: DataSnapshot, entry: str) -> None:
         self._result.added += snapshot.added
+        paths = LocalPaths()
         for item in items:
             location = item.location
+            route = paths.route_of(location.named_path) if location.named_path else []
             root = item.location.path.stat()
             stored = StoredData(
                 kind=location.data.kind,
@@ -365,6 +368,8 @@ class DataBackup:
                 options=dict(location.options),
                 labels=dict(location.labels),
                 parents=describe_parents(location),
+                route=route if links_of(route) else [],
+                mount_point="" if location.is_network else str(paths.mount_point_of(location.path)),
                 selinux_label=label_of(location.path),
                 files=None if method == "dump" else snapshot.files,
                 directories=identities_in(location.path),

@@ -15,6 +15,7 @@ from ...data.docker_command import DockerCommand, OneOff
 from ...data.image_store import has_containerd_store, pull_problem
 from ...data.locations import DATA_OPTIONS
 from ...data.repository import DataRepository
+from ...data.routes import ROUTE_OPTION
 from ...data.selinux import apply_label
 from ...data.staging import CONTENT, DOWNLOAD
 from ...data.streams import deliver
@@ -49,6 +50,8 @@ _SNAPSHOT: dict[str, t.Any] = {
             "id_range": {"type": "str", "default": ""},
             "mode": {"type": "int", "default": 0o755},
             "selinux_label": {"type": "str", "default": ""},
+            "route": ROUTE_OPTION,
+            "mount_point": {"type": "str", "default": ""},
             "parents": {"type": "list", "elements": "str", "default": []},
             "options": {"type": "dict", "default": {}},
             "labels": {"type": "dict", "default": {}},

@@ -14,11 +14,13 @@ from pathlib import Path
 
 from ...data.locations import ANONYMOUS, is_started, is_system_mount, name_of, service_of
 from ...data.network import is_on_network
-from ...data.optional_paths import OF_SYSTEM, SPANS_FILE_SYSTEMS, why_unfit
+from ...data.optional_paths import OF_SYSTEM, SPANS_FILE_SYSTEMS, may_be_own_file, why_unfit
+from ...data.routes import LocalPaths, Waypoint
 from ...data.shares import is_stalled
 from ...data.trees import entry_sizes, has_content
 from ...encoding import Json
 from ...engine.registry_service import REGISTRY_DIRECTORY
+from ...engine.storage import bound_path
 from ...results.data_info import AnonymousMount, ContainerMount, StandaloneContainer, VolumeInfo
 
 _MOST_MEASURED_ENTRIES = 20_000
@@ -52,13 +54,32 @@ def anonymous_mounts(
 
 
 def read_only_paths(containers: t.Iterable[Json], root: Path) -> dict[str, str]:
-    """Examine the read-only bind mounts of tasks."""
+    """Examine the read-only bind mounts of tasks, and their files in system directories."""
     sources = set()
+    for source, is_writable in _bound_by_tasks(containers, root):
+        if not is_writable or may_be_own_file(source):
+            sources.add(source)
+    return {source: why_unfit(source) for source in sorted(sources)}
+
+
+def routes_of_mounts(containers: t.Iterable[Json], volumes: t.Iterable[Json], root: Path) -> dict[str, list[Waypoint]]:
+    """Record the routes of the bind mounts of tasks, and of bound volumes."""
+    sources = {source for source, dummy in _bound_by_tasks(containers, root)}
+    devices = (bound_path(volume.get("Options") or {}) for volume in volumes)
+    sources.update(os.path.normpath(device) for device in devices if device)
+    paths = LocalPaths()
+    return {source: paths.route_of(source) for source in sorted(sources)}
+
+
+def _bound_by_tasks(containers: t.Iterable[Json], root: Path) -> t.Iterator[tuple[str, bool]]:
+    """Yield each bound path that may be the user's, and whether the task can write to it."""
     for container in filter(service_of, containers):
         for mount in container.get("Mounts") or ():
-            if mount["Type"] == "bind" and not mount.get("RW") and not is_system_mount(mount, root):
-                sources.add(os.path.normpath(mount["Source"]))
-    return {source: why_unfit(source) for source in sorted(sources)}
+            if mount["Type"] != "bind":
+                continue
+            source = os.path.normpath(mount["Source"])
+            if may_be_own_file(source) or not is_system_mount(mount, root):
+                yield source, bool(mount.get("RW"))
 
 
 def bare_parents(read_only: t.Mapping[str, str], data_paths: t.Collection[str]) -> dict[str, list[str]]:

@@ -39,6 +39,7 @@ from .in_place import Overwrite, obstacle_of, undo_snapshots, undo_tags
 from .release import await_release
 from .restore_checks import DataRestoreChecks, require_movable, require_unused, unfinished_moves
 from .restore_choice import RestoreChoice
+from .restore_routes import RouteRestore
 from .staged_download import StagedDownloads, disk_errors
 from .survival import SurvivalProofs
 
@@ -76,11 +77,13 @@ class _DataRestore:
         if host.params["undo"]:
             snapshots = undo_snapshots(host, self._downloader.repository)
         self._login_files = find_login_files()
-        self._layout = RestoreLayout(self._volumes, snapshots, () if host.params["in_place"] else self._login_files)
+        self._replaces = host.params["existing"] == "set_aside"
+        spared = () if host.params["in_place"] else self._login_files
+        self._layout = RestoreLayout(self._volumes, snapshots, spared, replaces=self._replaces)
+        self._routes = RouteRestore(self._layout, host.params["routes"], check=host.check)
         self._records = RestoreRecords(self._volumes.root)
         self._proofs = SurvivalProofs(self._volumes, self._layout, self._records, self._downloader)
         self._checks = DataRestoreChecks(host, self._volumes, self._downloader, self._layout)
-        self._replaces = host.params["existing"] == "set_aside"
         #: The downloads that will be put in place, each with the parts that are not kept. One that fails is taken out.
         self._wanted: dict[Download, list[Staging]] = {}
         self._named_images = images_by_name(host.params["images"])
@@ -113,6 +116,7 @@ class _DataRestore:
         unregistered = self._unregistered()
         is_moving = state in ("restored", "moved") and not self._host.check
         if not self._host.check:
+            self._routes.create_planned()
             self._load_images()
             self._download_all()
         if self._overwrites and not self._host.check:
@@ -126,19 +130,24 @@ class _DataRestore:
             self._hold_back_used()
             self._put_in_place()
             self._record_lineages(unrecorded)
+        if state in ("restored", "moved"):
+            self._routes.add_other_mounts(self._wanted, {*self._problems, *self._postponed})
+        if is_moving:
             self._record()
         result = DataRestoreResult(
             data=[self._explained_outcome(destination, replaced) for destination in self._layout.destinations],
             images=list(self._images),
             steps=steps_taken(self._steps),
-            changed=bool(self._wanted or self._images or unregistered or unrecorded),
+            changed=bool(self._wanted or self._images or unregistered or self._routes.created or unrecorded),
             failed_images=self._image_problems(optional=False),
             skipped_images={**self._image_problems(optional=True), **self._foreign_images},
+            created_paths=self._routes.created,
             missing_paths=self._missing_paths(),
             notes=[
                 *(note for download in self._wanted for note in self._mount_notes(download, replaced)),
                 *self._in_place_notes(replaced),
                 *self._guard_notes(),
+                *self._routes.notes({*self._wanted, *self._postponed}),
                 *self._login_notes(),
                 *self._choice.notes,
             ],
@@ -622,7 +631,10 @@ class _DataRestore:
     def _missing_paths(self) -> list[str]:
         coming = [*self._stagings, *(staging for download in self._postponed for staging in download.stagings)]
         pending = {staging.location.path: staging for staging in coming if not staging.is_in_place}
-        return [path for path in self._params["required_paths"] if not self._will_exist(path, pending)]
+        ends = {path: str(self._layout.routes.follow(path)[-1]) for path in self._params["required_paths"]}
+        return [
+            path for path, end in ends.items() if not (end in self._routes.created or self._will_exist(end, pending))
+        ]
 
     @staticmethod
     def _will_exist(given: str, pending: t.Mapping[Path, Staging]) -> bool:

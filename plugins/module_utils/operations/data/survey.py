@@ -33,7 +33,14 @@ from ...engine.stray_labels import stray_labels
 from ...results.data_info import DataInfo, ImageInfo, Replica, Revision, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
 from ..recovery.read_storage import storage_of
-from .mount_survey import anonymous_mounts, bare_parents, postgresql_volumes, read_only_paths, standalone_containers
+from .mount_survey import (
+    anonymous_mounts,
+    bare_parents,
+    postgresql_volumes,
+    read_only_paths,
+    routes_of_mounts,
+    standalone_containers,
+)
 
 
 def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
@@ -69,6 +76,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
         anonymous_mounts=list(anonymous_mounts(containers, volumes, root)),
         read_only_paths=read_only,
         bare_parents=bare_parents(read_only, data_paths),
+        routes=routes_of_mounts(containers, volumes_of(engine), root),
         standalone=list(standalone_containers(containers)),
         postgresql_volumes=list(postgresql_volumes(volumes)),
         lock=holder(),

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.coverage import with_coverage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.mount_routes import mount_routes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.optional_copies import (
     optional_copies,
     with_optional,
@@ -186,6 +187,7 @@ class NewPoint:
                 name: service.facts.revision for name, service in self._swarm.services.items() if service.mounts
             },
             standalone={key: facts.standalone for key, facts in self._swarm.facts.items() if facts.standalone},
+            routes=mount_routes(self.selection),
             bind_sources=list(dict.fromkeys(self._bind_sources())),
             needs=needs_of(self.selection, self.comparison),
             engines=dict(self._engines()),

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.mount_routes import is_recreated_empty
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs import (
     HIDDEN,
@@ -95,7 +96,7 @@ def _add_mount(
         must_exist = bool(storage.bound_path(storage.driver_of(mount)[1]))
         if is_path:
             must_exist = not (mount.get("BindOptions") or {}).get("CreateMountpoint") or use.read_only
-        if reason and item.is_expendable and not must_exist:
+        if reason and item.is_expendable and (not must_exist or is_recreated_empty(swarm, item)):
             continue
         is_disposable = (
             bool(reason) and item.is_expendable and (not use.read_only or swarm.is_declared(service, item.data.source))
@@ -149,7 +150,7 @@ def _explained(item: DataItem, reason: str, *, is_disposable: bool) -> tuple[str
         remedy = (
             f"Create it when you set up a host, and add {RECOVERY_GAP}:{item.data.source} to swarm_accepted_findings"
         )
-        return "it is disposable, but Docker starts no task without the path", remedy
+        return "it is disposable, but a restore creates only directories that services write to", remedy
     if item.data.kind == "volume":
         remedy += f", or {item.data.source} to swarm_disposable_volumes"
     return reason.partition(". ")[0], remedy

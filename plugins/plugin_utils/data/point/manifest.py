@@ -14,6 +14,7 @@ import json
 import re
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.routes import Waypoint
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, bound_path
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
@@ -188,6 +189,17 @@ class BindSource:
 
 
 @dataclasses.dataclass(frozen=True)
+class MountRoute:
+    """How services reach a path of their host that has no copy of its own."""
+
+    source: str  #: with the templates that depend on the node
+    services: list[str]  #: names
+    path: str  #: without symbolic links
+    route: list[Waypoint]
+    is_disposable: bool  #: whether a restore creates it as an empty directory
+
+
+@dataclasses.dataclass(frozen=True)
 class Coverage:
     """Whether known data is still used and backed up."""
 
@@ -348,6 +360,8 @@ class Point:
     revisions: dict[str, Revision] = dataclasses.field(default_factory=dict)
     #: Of every service, by name; empty before release 1.3.0.
     image_origins: dict[str, ImageOrigin] = dataclasses.field(default_factory=dict)
+    #: By the ID of each node that has answered; empty before release 1.4.0.
+    routes: dict[str, list[MountRoute]] = dataclasses.field(default_factory=dict)
     needs: Needs | None = None  #: None before release 1.3.0
     #: The started standalone containers, by node ID; empty before release 1.3.0.
     standalone: dict[str, list[StandaloneContainer]] = dataclasses.field(default_factory=dict)

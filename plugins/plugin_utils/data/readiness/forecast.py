@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import typing as t
 
@@ -86,6 +87,11 @@ class _BlankRestore:
         self._by_mount = {}
         for copy in copies:
             self._by_mount.update({(use.service, use.template, slot): copy for use in copy.uses for slot in use.slots})
+        #: By service, the dependencies that a copy has settled.
+        self._stored_paths: dict[str, set[str]] = collections.defaultdict(set)
+        for copy in copies:
+            for use in copy.uses if copy.is_optional else ():
+                self._stored_paths[use.service].add(f"host path {copy.source}")
         self._passed_over = {newer.instead: newer.reason for newer in chosen.passed_over}
         known = self._point.ledger.data if self._point.ledger else ()
         self._coverage = {entry.lineage: entry.coverage for entry in known}
@@ -118,7 +124,8 @@ class _BlankRestore:
             was_working=needs.was_working,
             gaps=gaps,
             dependencies=sorted(
-                {*needs.dependencies, *engine_dependencies(self._point, name), image.dependency} - {""}
+                {*needs.dependencies, *engine_dependencies(self._point, name), image.dependency}
+                - {"", *self._stored_paths[name]}
             ),
             data=sorted({self._point.describe(copy) for copy in copies if not copy.is_optional}),
             data_time=min((copy.created for copy in copies), default=""),

@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     Doubt,
     Flaw,
     KnownData,
+    MountRoute,
     Point,
     PointService,
     SavedImage,
@@ -315,8 +316,12 @@ class Composition:
             for node in source.nodes:
                 if node.id in with_data:
                     nodes.setdefault(node.id, node)
+        routes: dict[str, list[MountRoute]] = {}
+        for source in reversed(sources):
+            routes.update((node_id, own) for node_id, own in source.routes.items() if node_id in nodes)
         point = dataclasses.replace(
             self._base,
+            routes=routes,
             archive=archived.archive,
             revisions=archived.revisions,
             image_origins=archived.image_origins,

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_inde
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.host_routes import HostRoutes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_outlook import image_outlook
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.left_data import copies_of_strayed_services
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_data import DataMovedSinceBackup
@@ -99,6 +100,7 @@ class DataPlan:
             play, point, targets, succession.image_hosts(images), _ATTEMPTED, environments
         )
         plan._add_bind_sources(point, succession, is_wanted)
+        plan._add_routes(HostRoutes(targets), point, succession, is_wanted)
         plan.lines = [
             *point_lines(play, chosen, list({id(target.copy): target.copy for target in targets}.values())),
             *(f"Not in the recovery point: {line}" for line in point.skipped),
@@ -165,6 +167,14 @@ class DataPlan:
             if "{{" not in path:
                 steps = self.hosts.setdefault(succession.hosts[bind.node_id], HostSteps(hostname=info.hostname))
                 steps.required_paths[path] = sorted({*steps.required_paths.get(path, ()), bind.service})
+
+    def _add_routes(
+        self, routes: HostRoutes, point: Point, succession: Succession, is_wanted: t.Callable[[t.Collection[str]], bool]
+    ) -> None:
+        for host, step in routes.of_other_mounts(point, succession, is_wanted):
+            steps = self.hosts.setdefault(host, HostSteps(hostname=succession.infos[host].hostname))
+            steps.routes.append(step)
+            steps.aliased += routes.data_on(host, step)
 
     def sources(self, host: str, kind: str) -> list[str]:
         """The volumes, or the bind mounts, that a host will have."""

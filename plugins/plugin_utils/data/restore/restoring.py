@@ -12,6 +12,7 @@ import re
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.routes import Waypoint
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
     bound_path,
@@ -28,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     excluding,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import older_data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.host_routes import HostRoutes, RouteStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import UndecidedData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import (
     has_restore_command,
@@ -82,6 +84,8 @@ class VolumeStep:
     network: bool = False
     id_range: str = ""
     selinux_label: str = ""
+    route: list[Waypoint] = dataclasses.field(default_factory=list)
+    mount_point: str = ""
     parents: list[str] = dataclasses.field(default_factory=list)
     excludes: list[str] = dataclasses.field(default_factory=list)
     created: str = ""
@@ -161,6 +165,7 @@ class HostSteps:
     users: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services, by the name of their data
     points: dict[str, str] = dataclasses.field(default_factory=dict)  #: the ID of each point, by the data's name
     required_paths: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the services that bind each
+    routes: list[RouteStep] = dataclasses.field(default_factory=list)
     partial: list[str] = dataclasses.field(default_factory=list)  #: the names of the data whose copy excludes paths
     aliased: list[str] = dataclasses.field(default_factory=list)  #: of the data that may be mounted by another path
     older: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  #: older_data(), by the data's name
@@ -208,7 +213,7 @@ def host_steps(
     by_snapshot: dict[tuple[str, str], list[RestoreTarget]] = collections.defaultdict(list)
     taken: dict[tuple[str, LocalData], Copy] = {}
     steps: dict[str, HostSteps] = collections.defaultdict(HostSteps)
-    for target in _with_current_marked(list(targets)):
+    for target in _with_current_marked(HostRoutes(targets).without_merging_links()):
         copy = target.copy
         first = taken.setdefault((target.host, target.data), target.copy)
         if first is not copy:
@@ -312,6 +317,8 @@ def _volume_step(target: RestoreTarget, dumped_by: str) -> VolumeStep:
         owner=copy.owner,
         mode=copy.mode,
         parents=copy.parents,
+        route=[] if target.remote else copy.route,
+        mount_point="" if target.remote else copy.mount_point,
         selinux_label="" if target.remote else copy.selinux_label,
         options=copy.options,
         labels=copy.labels,
@@ -380,7 +387,7 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
         elif own.has_only_optional_work:
             missing = [*own.optional_paths, *(["its saved images"] if own.images else [])]
             described.lines.append(warning(f"{host} cannot get {', '.join(missing)}: {outcome.cause}"))
-        elif own.required_paths and not (own.snapshots or own.images):
+        elif (own.required_paths or own.routes) and not (own.snapshots or own.images):
             described.lines.append(warning(f"{host}: the sources of its bind mounts were not checked: {outcome.cause}"))
         else:
             described.failures.append(f"{host}: {outcome.cause or 'the host did not answer'}.")
@@ -420,6 +427,7 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
         else:
             reports.problems.append(problem)
             reports.without_data += users
+    reports.lines += _created_lines(host, result, is_done=is_done)
     reports.lines += [prefixed(f"{host}: ", note) for note in result.notes]
     failed = [restored.source for restored in result.data if restored.action == "failed"]
     for path in result.missing_paths:
@@ -433,6 +441,13 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
                 "list it in swarm_disposable_volumes"
             )
         )
+
+
+def _created_lines(host: str, result: DataRestoreResult, *, is_done: bool) -> t.Iterator[str]:
+    verb = "created" if is_done else "will create"
+    for path, target in result.created_paths.items():
+        name = f"link {path} -> {target}" if target else f"disposable directory {path}"
+        yield with_brief(f"{host}: {verb} {name}", {"NODE": host, "DATA": name, "RESULT" if is_done else "PLAN": verb})
 
 
 def report_older_data(report: Plan, older: t.Mapping[str, str]) -> None:

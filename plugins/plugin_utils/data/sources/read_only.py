@@ -8,7 +8,12 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import MISSING, OF_SYSTEM, is_of_system
+from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import (
+    MISSING,
+    OF_SYSTEM,
+    is_of_system,
+    may_be_own_file,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import ANY_NODE, Use
@@ -30,7 +35,8 @@ class ReadOnlyMounts:
 
     def readers(self, item: DataItem) -> list[str]:
         """The services whose tasks need an item, if it is a local path that is only read and has no ordinary copy."""
-        if item.data.kind == "volume" or item.obstacle or item.writers or item.key in self._wanted:
+        is_written = bool(item.writers) and not may_be_own_file(item.data.source)
+        if item.data.kind == "volume" or item.obstacle or is_written or item.key in self._wanted:
             return []
         return [use.service for use in item.uses if use.slots and is_needed(self._swarm, use, item.data.source)]
 
@@ -61,11 +67,12 @@ def belongs_to_system(swarm: SwarmData, item: DataItem) -> bool:
 
 
 def is_needed(swarm: SwarmData, use: Use, source: str) -> bool:
-    """Whether a service has this read-only mount, and the user has not declared it disposable or shared."""
+    """Whether a service has this read-only mount or system file, and it is not declared disposable or shared."""
     service = swarm.services.get(use.service)
     if service is None or swarm.is_declared(service, source):
         return False
-    return any(mount["Source"] == use.template and mount.get("ReadOnly") for mount in service.mounts)
+    mounts = (mount for mount in service.mounts if mount["Source"] == use.template)
+    return any(mount.get("ReadOnly") or may_be_own_file(source) for mount in mounts)
 
 
 def eligible_nodes(swarm: SwarmData, item: DataItem) -> list[str]:

@@ -165,7 +165,7 @@ class DataSelection:
 
     @functools.cached_property
     def optional(self) -> list[DataItem]:
-        return list(filter(self.is_optional, self.swarm.items))
+        return list(filter(self.is_optional, (*self.swarm.items, *self.swarm.system_files)))
 
     def _why_unwanted(self, item: DataItem) -> str:
         if others := self._read_elsewhere(item):

@@ -13,6 +13,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import ANONYMOUS
+from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import may_be_own_file
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
@@ -163,6 +164,16 @@ class SwarmData:
         """
         nodes = sorted(self.nodes.values(), key=lambda node: (node.hostname, node.id))
         return [item for node in nodes for item in self._items_of(node)]
+
+    @functools.cached_property
+    def system_files(self) -> list[DataItem]:
+        """The small files in system directories that tasks mount. They are not among the items, and cannot be named."""
+        found = []
+        for node_id, facts in self.facts.items():
+            for data in sorted(self.mounted[node_id]):
+                if may_be_own_file(data.source) and facts.read_only_paths.get(data.source) == "":
+                    found.append(self._item(self.nodes[node_id], data, "", facts.links.get(data.source, data.source)))
+        return found
 
     def locate(self, claims: Claims | None = None) -> list[TaskData]:
         """Where the current data of each task is."""

@@ -4,6 +4,7 @@
   quorate.swarm.swarm_data_restore:
     snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
     images: "{{ swarm_data_plan.hosts[inventory_hostname].images }}"
+    routes: "{{ swarm_data_plan.hosts[inventory_hostname].routes }}"
     required_paths: "{{ swarm_data_plan.hosts[inventory_hostname].required_paths | list }}"
     keep_going: true
   check_mode: true

@@ -7,6 +7,7 @@
   quorate.swarm.swarm_data_restore:
     snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
     images: "{{ swarm_data_plan.hosts[inventory_hostname].images }}"
+    routes: "{{ swarm_data_plan.hosts[inventory_hostname].routes }}"
     required_paths: "{{ swarm_data_plan.hosts[inventory_hostname].required_paths | list }}"
     postponed: "{{ swarm_data_postponed[inventory_hostname] | default([]) }}"
     keep_going: true

@@ -1,0 +1,109 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Give services their paths back during a restore, and report where this host differs from the one that was backed up."""
+
+from __future__ import annotations
+
+import collections
+import shlex
+import typing as t
+from pathlib import Path
+
+from ...data import trees
+from ...data.layout import Download, RestoreLayout
+from ...data.route_plan import parse_route
+from ...data.routes import Waypoint, links_of, walk
+from ...encoding import Json
+from ...engine.storage import paths_overlap
+from ...listing import abridged
+from ...severity import warning
+from .staged_download import disk_errors
+
+
+class RouteRestore:
+    """The routes of one run of swarm_data_restore. `mounts` is its option `routes`.
+
+    Attributes:
+        created: The target of each new link by its path; empty for a new disposable directory.
+    """
+
+    def __init__(self, layout: RestoreLayout, mounts: t.Sequence[Json], *, check: bool) -> None:
+        self._layout = layout
+        self._plan = layout.routes
+        self._mounts = [(mount, parse_route(mount)) for mount in mounts]
+        self._check = check
+        self.created = {str(path): target for path, target in self._plan.links.items()}
+
+    def create_planned(self) -> None:
+        """Create the planned entries. Those that lead to a copy must precede its download. Raises CopyFailed."""
+        if not self._check:
+            with disk_errors("create the links and directories that lead to the mounts"):
+                self._plan.create()
+
+    def add_other_mounts(self, wanted: t.Container[Download], unavailable: t.Container[Download]) -> None:
+        """Complete the mounts without a copy of their own, once the copies are in place: these bring their own links."""
+        for mount, route in self._mounts:
+            passed = self._plan.follow(mount["source"], route)
+            if any(self._download_of(path) in unavailable for path in passed):
+                continue
+            for waypoint in self._plan.add(mount["source"], route, with_end=mount["disposable"]):
+                path = Path(waypoint.path)
+                if (waypoint.link or path == passed[-1]) and self._download_of(path) not in wanted:
+                    self.created[waypoint.path] = waypoint.link
+        self.create_planned()
+
+    def notes(self, coming: t.Container[Download]) -> list[str]:
+        """The warnings about this host's links and disks. `coming` has the downloads that it gets."""
+        return [warning(text) for text in dict.fromkeys([*self._link_notes(coming), *self._disk_notes(coming)])]
+
+    def _download_of(self, path: Path) -> Download | None:
+        owner = self._layout.owner(path)
+        return owner[0] if owner else None
+
+    def _link_notes(self, coming: t.Container[Download]) -> t.Iterator[str]:
+        """Name the differing links that separate mounts, or that contradict the copy around them."""
+        routes: dict[Path, list[Waypoint]] = {Path(mount["source"]): route for mount, route in self._mounts}
+        copied = set()
+        for destination in self._layout.destinations:
+            source = destination.location.named_path or destination.location.path
+            routes[source] = parse_route(destination.given)
+            copied.add(source)
+        former = {source: str(walk(source, links_of(route).get)[-1]) for source, route in routes.items()}
+        present = {source: str(self._plan.follow(source, route)[-1]) for source, route in routes.items()}
+        for source, route in routes.items():
+            differing = [pair for pair in links_of(route).items() if self._differs(*pair)]
+            if not differing:
+                continue
+            path, target = differing[0]
+            is_inside_copy = self._download_of(path.parent) in coming
+            shared = (other for other in routes if paths_overlap(former[source], former[other]))
+            separated = [str(other) for other in shared if not paths_overlap(present[source], present[other])]
+            if is_inside_copy and source in copied and path != source and self._check:
+                yield _link_note(path, target, f"Neither {source} nor the copy around it can be restored")
+            elif separated and (source in copied or not is_inside_copy):
+                yield _link_note(path, target, f"{source} no longer shares its files with {abridged(separated)}")
+
+    def _differs(self, path: Path, target: str) -> bool:
+        return not self._plan.host.is_absent(path) and self._plan.link_at(path) != target
+
+    def _disk_notes(self, coming: t.Container[Download]) -> t.Iterator[str]:
+        names = collections.defaultdict(list)
+        for destination in self._layout.destinations:
+            former = Path(destination.given["mount_point"])
+            present = self._plan.host.mount_point_of(destination.location.path)
+            if destination.download in coming and present in former.parents:
+                names[former, present].append(str(destination.location))
+        for (former, present), own in sorted(names.items()):
+            yield (
+                f"{former} was a separate file system, but this host puts {abridged(own)} on the file system of "
+                f"{present}. A disk that is mounted there after the restore would hide that data"
+            )
+
+
+def _link_note(path: Path, target: str, consequence: str) -> str:
+    move = shlex.join(["mv", "-T", str(path), f"{path}.{trees.aside_suffix()}"])
+    return (
+        f"{path} was a link to {target}, but this host has something else there, which stays. {consequence}. "
+        f"To get the link, run on that host before the restore: {move}"
+    )

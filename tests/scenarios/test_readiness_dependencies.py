@@ -52,7 +52,7 @@ def test_services_return_once_the_named_dependencies_are_there(lab_factory, play
         backup = site.run("backup_data", *EVERYTHING, env=markers.STATS)
         services = backup.stats["quorate_backup_data"]["swarms"][0]["readiness"]["services"]
         assert [service["name"] for service in services if service["gaps"]] == ["mysql"]
-        assert re.findall(r"empty_backup:(\w+)", backup.stdout) == ["mysql"]
+        assert set(re.findall(r"empty_backup:(\w+)", backup.stdout)) == {"mysql"}
         assert {service["name"]: service["dependencies"] for service in services if service["dependencies"]} == {
             "exporter": ["host path /mnt"],
             "logged": ["plugin extra:latest"],

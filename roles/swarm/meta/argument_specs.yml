@@ -141,6 +141,7 @@ argument_specs:
             P(quorate.swarm.maintain#role).
           - V(ID:NAME) accepts a finding for one service or node only, as in V(service_below_replicas:trial) or
             V(node_down:spare). The name may have wildcards.
+          - V(empty_backup:SERVICE) accepts that P(quorate.swarm.backup_data#role) stores no file of a running service.
           - V(address_dynamic) also lets P(quorate.swarm.bootstrap#role) accept managers with DHCP addresses. Use it
             only with permanent reservations.
           - V(two_swarms), V(views_differ) and V(node_id_twice) cannot be suppressed, because they put the identity of

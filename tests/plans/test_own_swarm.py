@@ -64,12 +64,11 @@ def test_a_swarm_with_further_nodes_is_not_left_by_force(site):
         assert "m1 is in another swarm, fresh" in output and "swarm leave" not in output
 
 
-@pytest.mark.parametrize("is_latest", [False, True])
-def test_a_restore_from_an_archive(site, is_latest):
+def test_a_restore_from_an_archive(site):
     site.world.add_swarm(RED, ["m1"])
     archive = site.add_archive("m1")
     reinstall_with_init(site, "m1")
-    options = {"swarm_archive": str(archive.with_name("latest") if is_latest else archive), "restore_confirmed": True}
+    options = {"swarm_archive": str(archive), "restore_confirmed": True}
     before = site.everything()
     assert_told(Run(site.world, "restore", options), "m1")
     assert site.everything() == before

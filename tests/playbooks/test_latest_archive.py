@@ -57,6 +57,15 @@ def test_restore_knows_the_swarm_from_a_worker_or_refuses(site, shared):
     assert run.status == 2 and f"swarm {BLUE}: {THEIRS}; swarm {RED}: {OURS}" in run.output, run.output
 
 
+def test_a_lone_manager_gets_the_archive_of_its_swarm_or_is_told_to_leave(site, shared):
+    run = play(site, shared, "restore", "restore_host=b1", "--limit=b1")
+    assert f"Archive {THEIRS} of swarm {BLUE}" in run.output and "swarm leave" not in run.output, run.output
+    (shared / THEIRS).unlink()
+    run = play(site, shared, "restore", "restore_host=b1", "restore_confirmed=true", "restore_replace_state=true")
+    assert run.status == 2 and f"b1 is in a swarm of its own, {BLUE}" in run.output, run.output
+    assert site.world.hosts["b1"]["cluster"] == BLUE
+
+
 def test_renew_trust_lists_the_outdated_copies_of_its_swarm(site, shared):
     options = ("--limit=!b1", f"swarm_copies={shared}", "renew_trust_confirmed=true")
     for outcome in ("older ones are refused", "nothing was renewed"):

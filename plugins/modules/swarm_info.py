@@ -389,6 +389,14 @@ applications:
       description: When the engine created its default bridge network, which it does at each start. Empty if unknown.
       type: str
       version_added: 1.2.0
+    container_ports:
+      description: By the ID of a local task, the ports that its container was created to publish, such as V(80/tcp).
+      type: dict
+      version_added: 1.4.0
+    host_mode_ports:
+      description: On a manager, by service ID, the container ports that all its tasks should publish in host mode.
+      type: dict
+      version_added: 1.4.0
     history: {description: "On a manager, all tasks, including those that have ended.", type: list, elements: dict}
     running: {description: "On a manager, the IDs of the tasks that count in RV(services[].running).", type: list, elements: str}
     on_probation: {description: Those of them that started less than 10 seconds ago., type: list, elements: str}

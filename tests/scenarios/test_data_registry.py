@@ -9,8 +9,8 @@ import time
 
 from helpers import markers
 from helpers.markers import Site
+from helpers.registry import build, registry_tree
 
-from quorate_lab import image, state
 from quorate_lab.process import execute, wait_until
 
 IMAGE = "127.0.0.1:5000/app:1"
@@ -19,7 +19,7 @@ CONFIGURATION = "{version: 0.1, storage: {filesystem: {rootdirectory: /data}}, h
 
 def import_registry(host):
     """Debian's registry, with the libraries that it needs."""
-    tree = image.plain_tree(state.home(), "registry", "bookworm", ("docker-registry",))
+    tree = registry_tree()
     root = host.docker_directory / "registry-root"
     root.mkdir()
     libraries = [
@@ -45,13 +45,6 @@ def forecasts(backup):
     return {service["name"]: service for service in services}
 
 
-def build(host, name, script):
-    host.docker("run", "--name=build", "--network=none", "busybox", "sh", "-c", script)
-    image_id = host.docker("commit", "build", name)
-    host.docker("rm", "build")
-    return image_id
-
-
 def push(host, name):
     wait_until(lambda: "digest:" in host.docker("push", name, check=False), timeout=60, what="a push", interval=1)
 
@@ -66,7 +59,8 @@ def test_the_registry_comes_back_first_and_serves_the_image(lab_factory, playboo
         host.docker("tag", "busybox", IMAGE)
         push(host, IMAGE)
         pinned = host.docker("inspect", "--format={{index .RepoDigests 0}}", IMAGE)
-        markers.create(host, "app", "app", image=pinned)
+        host.run("head -c 70000000 /dev/zero >/var/lib/docker/volumes/registry/_data/large")
+        markers.create(host, "app", "app", "--restart-max-attempts=3", "--restart-delay=5s", image=pinned)
         before = markers.identities(markers.tasks(lab, 1))
 
         backup = site.run("backup_data", env=markers.STATS)
@@ -74,7 +68,9 @@ def test_the_registry_comes_back_first_and_serves_the_image(lab_factory, playboo
         assert forecast["outcome"] == "returns" and "127.0.0.1:5000" in str(forecast["dependencies"])
         lab.rm("m1")
         fresh = lab.add("m1", address=host.address)
-        site.run("restore", "swarm_recovery_point=latest", "restore_confirmed=true")
+        began = time.monotonic()
+        site.run("restore", "swarm_recovery_point=latest", "restore_confirmed=true", "swarm_wait_timeout=400")
+        assert time.monotonic() - began < 400
 
         assert markers.identities(markers.tasks(lab, 1)) == before
         assert pinned in fresh.docker("service", "inspect", "app")

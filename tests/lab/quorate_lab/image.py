@@ -160,6 +160,21 @@ def plain_tree(home: Path, name: str, suite: str, packages: tuple[str, ...]) -> 
     return build_once(home / "images" / f"{name}-{digest}", Recipe(suite, packages), common=())
 
 
+def unpacked_tree(home: Path, suite: str, package: str, architecture: str) -> Path:
+    """Return the files of a Debian package and its dependencies, for any architecture. Raises LabError."""
+    tree = home / "images" / f"{architecture}-{suite}-{package}"
+    with _exclusive(tree.parent / f"{architecture}.lock"):
+        if tree.is_dir():
+            return tree
+        with tempfile.TemporaryDirectory(prefix=f"{tree.name}.", suffix=".unfinished", dir=tree.parent) as work:
+            root = Path(work, "root")
+            keyring = Path(work, "key.asc")
+            source = _trusted_mirror(keyring).line(suite, keyring)
+            options = ["--variant=extract", "--skip=check/qemu", f"--architectures={architecture}"]
+            _mmdebstrap([*options, f"--include={package}", suite, str(root), source])
+            return root.rename(tree)
+
+
 def remove_unfinished(home: Path) -> None:
     """Remove what interrupted builds left below *home*; builds that are going on are not touched."""
     for unfinished in (home / "images").glob("*.unfinished"):
@@ -214,13 +229,10 @@ def _remove_unused(images: Path, engine: str) -> None:
 
 
 def _build(recipe: Recipe, tree: Path, common: Sequence[str], finish: Callable[[Path], None] | None) -> None:
-    mirror = sources.debian_mirror()
     work = Path(tempfile.mkdtemp(prefix=f"{tree.name}.", suffix=".unfinished", dir=tree.parent))
     try:
         root, keyring, pin = work / "root", work / "key.asc", work / "pin"
-        keyring.write_text(mirror.inline_key())
-        if not sources.is_debian():
-            mirror = _with_current_keyring(mirror, work / "keys", keyring)
+        mirror = _trusted_mirror(keyring)
         argv = [
             "--variant=minbase",
             f"--include={','.join((*common, *recipe.packages))}",
@@ -246,6 +258,13 @@ def _build(recipe: Recipe, tree: Path, common: Sequence[str], finish: Callable[[
         root.rename(tree)
     finally:
         mounts.remove_tree(work)
+
+
+def _trusted_mirror(keyring: Path) -> sources.Source:
+    """Return the Debian mirror, and write the keys that verify it to *keyring* and beside it."""
+    mirror = sources.debian_mirror()
+    keyring.write_text(mirror.inline_key())
+    return mirror if sources.is_debian() else _with_current_keyring(mirror, keyring.with_name("keys"), keyring)
 
 
 def _with_current_keyring(mirror: sources.Source, directory: Path, inline_key: Path) -> sources.Source:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 from cases import KEY, RED
 
@@ -32,8 +34,8 @@ def escrow(site):
 
 def test_only_the_archive_that_was_applied_is_called_already_restored(site):
     site.world.add_swarm(RED, ["m1"])
-    older = site.add_archive("m1").rename(site.controller / "older.tar.gz")
-    site.world.swarms[RED]["index"] += 1
+    older = site.add_archive("m1")
+    time.sleep(1)  # simulated manifests differ only in their time
     newer = site.add_archive("m1")
 
     def claims(archive):

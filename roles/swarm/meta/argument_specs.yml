@@ -331,12 +331,14 @@ argument_specs:
         type: list
         elements: str
         default: []
+        version_added: 1.4.0
       swarm_data_keep_content:
         description:
           - Like O(swarm_data_take_backup), for the data whose other content stays instead of the backup.
         type: list
         elements: str
         default: []
+        version_added: 1.4.0
       swarm_data_points:
         description:
           - Restore some of the data from another recovery point, such as V(service/db=20260131T020304Z). Keys are

@@ -9,7 +9,6 @@ docs/recovery/what_a_restore_takes.md lists the proofs.
 
 from __future__ import annotations
 
-from ...data.comparison import SnapshotComparison, summarize
 from ...data.entries import has_changed_since
 from ...data.identity import birth_time, identity_of
 from ...data.layout import Download, RestoreDestination, RestoreLayout
@@ -19,6 +18,7 @@ from ...data.restore_records import RestoreRecords
 from ...data.staging import Staging
 from ...moment import moment
 from ...results.data_restore import ContentSummary, KeptBecause
+from .comparison import SnapshotComparison, summarize
 from .download import Downloader
 
 

@@ -15,14 +15,14 @@ import threading
 import typing as t
 from pathlib import Path
 
-from ..encoding import Json
-from ..errors import CopyFailed
-from ..moment import moment_text
-from ..parsing.excludes import NOTHING
-from ..results.data_restore import ContentSummary
-from .entries import StoredEntry, read_snapshot, walk
-from .repository import DataRepository
-from .staging import Staging
+from ...data.entries import StoredEntry, read_snapshot, walk
+from ...data.repository import DataRepository
+from ...data.staging import Staging
+from ...encoding import Json
+from ...errors import CopyFailed
+from ...moment import moment_text
+from ...parsing.excludes import NOTHING
+from ...results.data_restore import ContentSummary
 
 #: The kinds of entries that are compared. Sockets and pipes hold no data.
 _KINDS = {"file": stat.S_IFREG, "dir": stat.S_IFDIR, "symlink": stat.S_IFLNK}

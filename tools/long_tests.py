@@ -48,7 +48,7 @@ SHARDS = {
     "maintenance": "maintain* rebalance realistic_maintain",
     "health": "health* overlay realistic_check realistic_read_only",
     "upgrade": "upgrade_*",
-    "applications": "applications temporary_changes send_back pasted_remedies",
+    "applications": "applications temporary_changes send_back pasted_remedies same_containers",
 }
 #: What can change the result of any test. A test file itself counts only for its own tests.
 SHARED_CODE = (

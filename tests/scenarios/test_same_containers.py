@@ -24,6 +24,7 @@ from quorate_lab.process import wait_until
 #: The fields that may differ, as patterns for their paths, with the reasons.
 MAY_DIFFER = {
     r"\.inspect\.(Created|State\.(StartedAt|Pid|Health\.Log))": "the container is a new one",
+    r"\.inspect\.ExecIDs": "a health check may be running",
     r"\.inspect\.GraphDriver\.Data\.": "the engine names the directories of layers at random",
     r"\.NetworkSettings\..*(Sandbox(ID|Key)|EndpointID|MacAddress)$": "the engine assigns them at each start",
     r"^shards\..*\.NetworkSettings\.Ports\..*\.HostPort$": "the spec leaves this port to the engine",

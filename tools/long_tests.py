@@ -33,6 +33,7 @@ SHARDS = {
     "integration": "quick_start single_server schedule* awx_* existing_repo released_repo wrapper_role module_examples",
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause needed_files host_paths data_repository data_streams",
     "data-restore": "restore_data* restore_files data_kinds data_layouts data_location data_placement data_registry released_data",
+    "images": "image_architectures image_logins",
     "data-size": "large_data late_deployment other_content incremental_databases file_systems",
     "data-move": "move_data*",
     "profiles": "profiles",

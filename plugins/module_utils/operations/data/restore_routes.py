@@ -41,7 +41,7 @@ class RouteRestore:
             with disk_errors("create the links and directories that lead to the mounts"):
                 self._plan.create()
 
-    def add_other_mounts(self, wanted: t.Container[Download], unavailable: t.Container[Download]) -> None:
+    def add_other_mounts(self, wanted: t.Container[Download], unavailable: t.Container[object]) -> None:
         """Complete the mounts without a copy of their own, once the copies are in place: these bring their own links."""
         for mount, route in self._mounts:
             passed = self._plan.follow(mount["source"], route)

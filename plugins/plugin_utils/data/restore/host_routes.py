@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import posixpath
 import typing as t
+from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.routes import Waypoint, links_of, walk
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import bound_path, rendered
@@ -34,7 +35,7 @@ class HostRoutes:
 
     def __init__(self, targets: t.Iterable[RestoreTarget]) -> None:
         self._targets = list(targets)
-        places = collections.defaultdict(list)
+        places: dict[str, list[tuple[str, RestoreTarget]]] = collections.defaultdict(list)
         for target in self._targets:
             named = bound_path(target.copy.options) if target.copy.kind == "volume" else target.source
             places[target.host] += [(path, target) for path in {named, target.copy.path}]
@@ -45,7 +46,7 @@ class HostRoutes:
 
         An optional copy never costs an ordinary one its route.
         """
-        unsafe = collections.defaultdict(set)
+        unsafe: dict[tuple[str, bool], set[Path]] = collections.defaultdict(set)
         for target in self._targets:
             if self._may_merge(target):
                 for is_optional in {True, target.is_optional}:

@@ -263,6 +263,9 @@ class _DataRestore:
         obstacles = Obstacles(_ATTEMPTED)
         unreserved = [staging for staging in self._exclusive if self._replaces or staging not in self._choice.reserved]
         obstacles.add(*self._checks.in_use(unreserved))
+        if not self._replaces:
+            coming = (*self._wanted, *self._postponed, *self._choice.problems)
+            obstacles.add(*self._routes.obstacles([download for download in coming if not download.is_optional]))
         for download in missing:
             obstacles.add(*unfinished_moves(download, is_in_place=download in self._overwrites))
         for download in (*missing, *self._postponed):

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import collections
+import dataclasses
 import shlex
 import typing as t
 from pathlib import Path
@@ -16,9 +17,29 @@ from ...data.route_plan import parse_route
 from ...data.routes import Waypoint, links_of, walk
 from ...encoding import Json
 from ...engine.storage import paths_overlap
+from ...errors import Refused
 from ...listing import abridged
 from ...severity import warning
 from .staged_download import disk_errors
+
+
+@dataclasses.dataclass(frozen=True)
+class _DisplacedLink:
+    """A recorded link in whose place this host has something else."""
+
+    path: Path
+    target: str
+    consequence: str
+    hides_copy: bool = False  #: whether a service would start on an ordinary directory instead of restored data
+
+    @property
+    def cause(self) -> str:
+        return f"{self.path} was a link to {self.target}, but this host has something else there. {self.consequence}"
+
+    @property
+    def remedy(self) -> str:
+        move = shlex.join(["mv", "-T", str(self.path), f"{self.path}.{trees.aside_suffix()}"])
+        return f"To get the link, run on that host before the restore: {move}"
 
 
 class RouteRestore:
@@ -55,14 +76,20 @@ class RouteRestore:
 
     def notes(self, coming: t.Container[Download]) -> list[str]:
         """The warnings about this host's links and disks. `coming` has the downloads that it gets."""
-        return [warning(text) for text in dict.fromkeys([*self._link_notes(coming), *self._disk_notes(coming)])]
+        links = [f"{link.cause}. {link.remedy}" for link in self._displaced_links(coming)]
+        return [warning(text) for text in dict.fromkeys([*links, *self._disk_notes(coming)])]
+
+    def obstacles(self, coming: t.Container[Download]) -> list[Refused]:
+        """Refuse to restore data that one of its services would not see. A reader cannot be made to wait for it."""
+        links = {link.path: link for link in self._displaced_links(coming) if link.hides_copy}
+        return [Refused(f"restore the link {path}", link.cause, link.remedy) for path, link in links.items()]
 
     def _download_of(self, path: Path) -> Download | None:
         owner = self._layout.owner(path)
         return owner[0] if owner else None
 
-    def _link_notes(self, coming: t.Container[Download]) -> t.Iterator[str]:
-        """Name the differing links that separate mounts, or that contradict the copy around them."""
+    def _displaced_links(self, coming: t.Container[Download]) -> t.Iterator[_DisplacedLink]:
+        """Find the differing links that separate mounts, or that contradict the copy around them."""
         routes: dict[Path, list[Waypoint]] = {Path(mount["source"]): route for mount, route in self._mounts}
         copied = set()
         for destination in self._layout.destinations:
@@ -80,9 +107,11 @@ class RouteRestore:
             shared = (other for other in routes if paths_overlap(former[source], former[other]))
             separated = [str(other) for other in shared if not paths_overlap(present[source], present[other])]
             if is_inside_copy and source in copied and path != source and self._check:
-                yield _link_note(path, target, f"Neither {source} nor the copy around it can be restored")
+                yield _DisplacedLink(path, target, f"Neither {source} nor the copy around it can be restored")
             elif separated and (source in copied or not is_inside_copy):
-                yield _link_note(path, target, f"{source} no longer shares its files with {abridged(separated)}")
+                is_restored = any(self._download_of(Path(present[Path(other)])) in coming for other in separated)
+                consequence = f"{source} no longer shares its files with {abridged(separated)}"
+                yield _DisplacedLink(path, target, consequence, is_restored and not self._plan.link_at(path))
 
     def _differs(self, path: Path, target: str) -> bool:
         return not self._plan.host.is_absent(path) and self._plan.link_at(path) != target
@@ -99,11 +128,3 @@ class RouteRestore:
                 f"{former} was a separate file system, but this host puts {abridged(own)} on the file system of "
                 f"{present}. A disk that is mounted there after the restore would hide that data"
             )
-
-
-def _link_note(path: Path, target: str, consequence: str) -> str:
-    move = shlex.join(["mv", "-T", str(path), f"{path}.{trees.aside_suffix()}"])
-    return (
-        f"{path} was a link to {target}, but this host has something else there, which stays. {consequence}. "
-        f"To get the link, run on that host before the restore: {move}"
-    )

@@ -227,6 +227,8 @@ def _missing_host_ports(seen: Observation) -> t.Iterator[Problem]:
 
 def _new_task_advice(seen: Observation, service_id: str) -> str:
     """Say how to replace the running tasks of a service without moving them away from their data."""
+    if service_id in seen.workloads.jobs:
+        return "The next run of this job gets the port"
     data = DataService.of(seen, service_id)
     if data is not None and len(data.homes) > 1:
         return "Only a new task gets the port. Reboot these hosts with quorate.swarm.maintain, which keeps tasks on their data"

@@ -55,9 +55,6 @@ def provision(host: Host) -> None:
 
 def deploy(manager: Host, home: Host) -> None:
     """Create the services. Those with data need the node label zone=a, which *home* gets; the others run on *manager*."""
-    swarm = ask(manager, "GET", "/swarm")
-    swarm["Spec"]["TaskDefaults"] = {"LogDriver": {"Name": "json-file", "Options": {"max-size": "3m"}}}
-    ask(manager, "POST", f"/swarm/update?version={swarm['Version']['Index']}", swarm["Spec"])
     manager.docker("node", "update", "--label-add=zone=a", home.name)
     manager.docker("network", "create", "--driver=overlay", "--subnet=10.90.0.0/24", "front")
     manager.docker("network", "create", "--driver=overlay", "--subnet=10.91.0.0/24", "--internal", "back")
@@ -67,7 +64,6 @@ def deploy(manager: Host, home: Host) -> None:
     in_zone = "node.labels.zone==a"
     on_manager = f"node.hostname=={manager.name}"
     plain = _service("plain", in_zone, port=8081, volume="plain")
-    plain["TaskTemplate"]["LogDriver"] = {}
     shards = _service("shards", in_zone, port=0, volume="shard{{.Task.Slot}}")
     shards["Mode"] = {"Replicated": {"Replicas": 2}}
     shards["EndpointSpec"]["Mode"] = "dnsrr"

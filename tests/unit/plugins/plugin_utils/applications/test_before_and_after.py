@@ -265,3 +265,11 @@ def test_a_host_port_that_was_already_missing_fails_only_a_restore() -> None:
     assert verdict(broken, broken, all_services=True) == {"host_port_missing": True}
     (problem,) = phases.decide(play_of(broken, broken), Expected(), may_wait=False).stats.problems
     assert problem.remedy.endswith("docker service update --constraint-add node.id==id-n1 --force s1")
+
+
+def test_a_job_is_not_run_again_for_its_host_port() -> None:
+    broken = with_host_port([])
+    broken["n0"]["workloads"]["services"][1]["Spec"]["Mode"] = {"ReplicatedJob": {}}
+    broken["n0"]["workloads"]["jobs"] = ["id-s1"]
+    (problem,) = phases.decide(play_of(broken, broken), Expected(), may_wait=False).stats.problems
+    assert problem.remedy == "The next run of this job gets the port"

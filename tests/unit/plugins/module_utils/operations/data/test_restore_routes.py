@@ -143,8 +143,8 @@ def test_the_plan_names_an_entry_in_place_of_a_link_with_a_remedy(node, lose, ow
     write(node.srv, {link: own})
     planned = node.restore(*snapshots, check=True)
     would_hide_data = (shape, own) == ("alias", {})
-    (note,) = [planned["remedy"]] if would_hide_data else planned["notes"]
-    assert consequence in planned.get("msg", note)
+    (note,) = [planned["msg"].rstrip(".")] if would_hide_data else planned["notes"]
+    assert consequence in note
     subprocess.run(note.partition("before the restore: ")[2], shell=True, check=True)
     assert actions(node.restore(*snapshots)) == ["restored"] * 2 and files(node.srv) == SHAPES[shape][0]
 

@@ -80,8 +80,8 @@ def told(run: AnsibleRun) -> str:
 
 
 def lines(run: AnsibleRun) -> list[str]:
-    """What was said of the swarms."""
-    return run.told("Report the result of the rotation")
+    """What was said of the swarms, without the closing warning about the escrow."""
+    return [line for line in run.told("Report the result of the rotation") if "Save the escrow again" not in line]
 
 
 def keys(escrow: Escrow) -> tuple[list[str], list[str]]:

@@ -79,6 +79,7 @@ class Stored:
     content: str
     record: Lineage | None = None
     size: int = 1000  #: of its files. Its dump has a twentieth
+    is_undecided: bool = False  #: whether a restore has found it in place of its copy
 
 
 def _copy(source, held, ages):
@@ -132,6 +133,7 @@ class History:
                     f"id-{node}",
                     volumes[node],
                     copies=[_copy(*each, self.ages.get(node)) for each in own.items()],
+                    undecided=[name for name, held in own.items() if held.is_undecided],
                 ),
             }
             for node, own in self.data.items()

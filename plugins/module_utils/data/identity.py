@@ -33,10 +33,10 @@ def identity_of(path: Path) -> str:
 
     A file has the identity of its directory, because many programs save a file by replacing it.
     """
-    born = birth_time(path)
+    born = birth_time(directory_of(path))
     if not born:
         return ""
-    facts = f"{_directory(path).stat().st_ino} {born}".encode()
+    facts = f"{directory_of(path).stat().st_ino} {born}".encode()
     if mount_point_of(path) in _OF_IMAGES:
         with contextlib.suppress(OSError):
             facts += MACHINE_ID.read_bytes()
@@ -53,14 +53,14 @@ def identities_in(path: Path) -> list[str]:
 
 
 def birth_time(path: Path) -> int:
-    """When a directory, or that of a file, was created, in nanoseconds since 1970; 0 if that is unknown."""
+    """When a file or a directory was created, in nanoseconds since 1970; 0 if that is unknown."""
     statx = getattr(ctypes.CDLL(None), "statx", None)  # since glibc 2.28
     answer = ctypes.create_string_buffer(_STATX.size)
-    if statx is None or statx(_AT_FDCWD, os.fsencode(_directory(path)), 0, _STATX_BTIME, answer):
+    if statx is None or statx(_AT_FDCWD, os.fsencode(path), 0, _STATX_BTIME, answer):
         return 0
     fields, seconds, nanoseconds = _STATX.unpack(answer.raw)
     return int(seconds * 10**9 + nanoseconds) if fields & _STATX_BTIME else 0
 
 
-def _directory(path: Path) -> Path:
+def directory_of(path: Path) -> Path:
     return path.parent if os.path.isfile(path) else path

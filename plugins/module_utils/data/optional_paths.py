@@ -26,7 +26,9 @@ _OF_SYSTEM = re.compile(
     r"|/etc/(passwd|group|g?shadow|ssh|docker|systemd)|/var/log/(syslog|messages|secure|auth\.log|kern\.log)"
 )
 #: The system paths of engine/storage.py at which users keep files that a new host lacks.
-_OWN_FILES = re.compile(r"/(usr/bin|usr/local/bin|usr/share/zoneinfo|etc/ssl/certs)/.+|/etc/timezone")
+_OWN_FILES = re.compile(
+    r"/(usr/bin|usr/local/bin|usr/share/zoneinfo|etc/ssl/certs)/(?!ca-(certificates|bundle)\.).+|/etc/timezone"
+)
 
 
 def may_be_own_file(source: str) -> bool:

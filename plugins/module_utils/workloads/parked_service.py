@@ -132,7 +132,7 @@ class ParkedService:
             return SlotStatus(slot, SlotState.WAITING, "its previous container is still running")
         home = self._home(slot)
         if home and home.id in self.hosts and any(map(self.hosts[home.id].is_undecided, self.data(slot))):
-            reason = f"{home.hostname} has other content there. Repeat the restore, which shows how to choose"
+            reason = f"{home.hostname} has other content there. Only a choice in a repeated restore starts it"
             return SlotStatus(slot, SlotState.WAITING, reason, (home.id,))
         if home is None or home.id not in self._eligible:
             if self.workloads.policy.allow_empty:

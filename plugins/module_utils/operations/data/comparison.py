@@ -61,6 +61,7 @@ class SnapshotComparison:
 
     Attributes:
         missing: The paths of the snapshot that could be added to the location.
+        is_behind: Whether any entry was last modified before its version in the snapshot.
     """
 
     def __init__(
@@ -72,6 +73,7 @@ class SnapshotComparison:
         self._parts = [staging, *mounts]
         self._tally = _Tally()
         self.missing: list[Path] = []
+        self.is_behind = False
         self._different: list[Path] = []
         #: The entries that have the right kind and size, but another time.
         self._unsure: set[str] = set()
@@ -104,6 +106,7 @@ class SnapshotComparison:
             if len(self.missing) < _MOST_PATHS and not (self._different and self._different[-1] in path.parents):
                 self.missing.append(path)
             return
+        self.is_behind |= entry.kind != "symlink" and status.st_mtime_ns < entry.mtime
         if stat.S_IFMT(status.st_mode) != _KINDS[entry.kind] or (entry.kind == "file" and status.st_size != entry.size):
             self._different[_MOST_PATHS:] = [path]
         elif entry.kind != "dir" and status.st_size and status.st_mtime_ns != entry.mtime:

@@ -41,7 +41,7 @@ from .restore_checks import DataRestoreChecks, require_movable, require_unused, 
 from .restore_choice import RestoreChoice
 from .restore_routes import RouteRestore
 from .staged_download import StagedDownloads, disk_errors
-from .survival import SurvivalProofs
+from .survival import DECLINED, SurvivalProofs
 
 _ATTEMPTED = "restore data on this node"
 
@@ -264,7 +264,8 @@ class _DataRestore:
         unreserved = [staging for staging in self._exclusive if self._replaces or staging not in self._choice.reserved]
         obstacles.add(*self._checks.in_use(unreserved))
         if not self._replaces:
-            coming = (*self._wanted, *self._postponed, *self._choice.problems)
+            adopted = (destination.download for destination in self._unrecorded())
+            coming = (*self._wanted, *self._postponed, *self._choice.problems, *adopted)
             obstacles.add(*self._routes.obstacles([download for download in coming if not download.is_optional]))
         for download in missing:
             obstacles.add(*unfinished_moves(download, is_in_place=download in self._overwrites))
@@ -456,7 +457,9 @@ class _DataRestore:
             path = destination.location.path
             if destination.download in self._choice.kept and destination.given["lineage"] and path.exists():
                 is_held_back = self._records.is_undecided(path) or self._records.is_postponed(path)
-                if is_held_back or not self._proofs.by_record(destination):
+                is_chosen = self._choice.kept[destination.download] == "chosen"
+                proof = self._proofs.by_record(destination)
+                if is_held_back or not proof or (is_chosen and proof != "chosen"):
                     found.append(destination)
         return found
 
@@ -475,19 +478,16 @@ class _DataRestore:
             location = destination.location
             if not given["lineage"]:
                 continue
+            snapshot = destination.requested.snapshot["snapshot"]
+            write = functools.partial(
+                write_lineage, self._volumes, location, given["lineage"], is_restore=True, is_chosen=given["chosen"]
+            )
             if destination.download not in self._problems and destination.staging.is_in_place:
-                write_lineage(
-                    self._volumes,
-                    location,
-                    given["lineage"],
-                    is_restore=True,
-                    is_chosen=given["chosen"],
-                    snapshot=destination.requested.snapshot["snapshot"],
-                    # Whoever replaces data on purpose gives up its newer backups.
-                    until=moment(given["created"]) if given["created"] and not self._replaces else None,
-                )
+                # Whoever replaces data on purpose gives up its newer backups.
+                until = moment(given["created"]) if given["created"] and not self._replaces else None
+                write(snapshot=snapshot, until=until)
             elif destination in unrecorded:
-                write_lineage(self._volumes, location, given["lineage"], is_restore=True, is_chosen=given["chosen"])
+                write(snapshot=DECLINED + snapshot if self._choice.kept[destination.download] == "chosen" else "")
             elif self._is_undecided(destination) and read_lineage(self._volumes, location) == given["lineage"]:
                 replace_record(lineage_file(self._volumes, location), None)  # the next backup would vouch for it
 

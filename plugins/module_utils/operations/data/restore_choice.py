@@ -119,8 +119,16 @@ class RestoreChoice:
         ]
         if self._is_taken_by_content(download):
             proof = self._proofs.find(download, compares=choice != "keep")
-            if proof or choice == "keep":
+            has_changed_mind = (proof, choice) == ("chosen", "set_aside")
+            if (proof and not has_changed_mind) or choice == "keep":
                 self.kept[download] = proof or "chosen"
+                if (proof, choice) == ("survived", "set_aside"):
+                    command = _restore_command(download.stagings[0])
+                    self.notes.append(
+                        warning(
+                            f"The backup of {download} is NOT taken, because its data has survived. To replace it, run: {command}"
+                        )
+                    )
                 return
             unproven += download.stagings
         if not unproven or choice == "keep":
@@ -146,7 +154,7 @@ class RestoreChoice:
             self.wanted[download] = download.stagings
         elif self._replaces or download.snapshot["other_content"] == "unchecked":
             return
-        elif self._proofs.is_original(download, staging):
+        elif self._is_original_optional(download):
             self.kept[download] = "survived"
         else:
             comparison = self._proofs.compare(download)
@@ -160,9 +168,16 @@ class RestoreChoice:
             if comparison.missing:
                 self.wanted[download] = download.stagings
                 self.additions.add(download)
-                self.notes.append(f"The {download} exists, and gets only the files that it lacks.")
+                self.notes.append(
+                    f"The {download} exists, and gets only what it lacks: {abridged(map(str, comparison.missing))}"
+                )
             elif not different:
                 self.kept[download] = "identical"
+
+    def _is_original_optional(self, download: Download) -> bool:
+        """Whether an optional copy was made of this very content. No record vouches for such a copy."""
+        (destination,) = self._layout.requested_for(download)
+        return bool(destination.given["unrecorded"]) or self._proofs.has_original_files(destination)
 
     def _is_absent(self, download: Download) -> bool:
         """Whether this host lacks an optional copy. In a running swarm, an empty file may be what its owner wants."""

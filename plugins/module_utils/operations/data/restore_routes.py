@@ -112,6 +112,15 @@ class RouteRestore:
                 is_restored = any(self._download_of(Path(present[Path(other)])) in coming for other in separated)
                 consequence = f"{source} no longer shares its files with {abridged(separated)}"
                 yield _DisplacedLink(path, target, consequence, is_restored and not self._plan.link_at(path))
+            elif self._download_of(Path(present[source])) in coming and self._is_left_behind(
+                former[source], present[source]
+            ):
+                consequence = f"The data in {former[source]} would stay unused"
+                yield _DisplacedLink(path, target, consequence, not self._plan.link_at(path))
+
+    def _is_left_behind(self, former: str, present: str) -> bool:
+        """Whether the former end of a route has content, as a reattached disk has."""
+        return former != present and not self._plan.host.is_shared(Path(former)) and trees.has_content(Path(former))
 
     def _differs(self, path: Path, target: str) -> bool:
         return not self._plan.host.is_absent(path) and self._plan.link_at(path) != target

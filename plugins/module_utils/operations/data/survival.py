@@ -9,17 +9,28 @@ docs/recovery/what_a_restore_takes.md lists the proofs.
 
 from __future__ import annotations
 
-from ...data.entries import has_changed_since
-from ...data.identity import birth_time, identity_of
+import os
+import stat
+import typing as t
+from pathlib import Path
+
+from ...data import routes
+from ...data.entries import has_changed_since, walk
+from ...data.identity import birth_time, directory_of, identity_of
 from ...data.layout import Download, RestoreDestination, RestoreLayout
-from ...data.lineage import current_record, is_beside_record, vouched_until
+from ...data.lineage import Lineage, current_record, is_beside_record, vouched_until
 from ...data.locations import Volumes
 from ...data.restore_records import RestoreRecords
+from ...data.route_plan import parse_route
 from ...data.staging import Staging
 from ...moment import moment
+from ...parsing.excludes import NOTHING
 from ...results.data_restore import ContentSummary, KeptBecause
 from .comparison import SnapshotComparison, summarize
 from .download import Downloader
+
+#: In a lineage record, precedes the ID of a snapshot instead of which the user has kept other content.
+DECLINED = "declined:"
 
 
 class SurvivalProofs:
@@ -37,7 +48,7 @@ class SurvivalProofs:
     def find(self, download: Download, *, compares: bool) -> KeptBecause:
         """Why the content may stay in place of a snapshot; empty without proof. The volumes of a dump each need one."""
         proofs = [self._of_place(staging) for staging in download.stagings]
-        if all(proofs):
+        if all(proofs) and not (proofs[0] == "survived" and self._has_lost_mount(download)):
             return proofs[0]
         if compares and not download.snapshot["restore"] and self.compare(download).has_everything():
             return "identical"
@@ -68,6 +79,19 @@ class SurvivalProofs:
         identity = identity_of(staging.location.path)
         return any(identity in data["directories"] for data in download.snapshot["data"])
 
+    def has_original_files(self, destination: RestoreDestination) -> bool:
+        """Whether a place is the original directory, and was not emptied since its copy was made."""
+        if not self.is_original(destination.requested, destination.staging):
+            return False
+        return any(_predates_copy(file, destination) for file, dummy in _files(destination.location.path))
+
+    def _has_lost_mount(self, download: Download) -> bool:
+        """Whether another file system is mounted inside the data, and lacks files of the snapshot."""
+        if download.snapshot["restore"] or not download.snapshot["data"][0]["directories"]:
+            return False
+        new = (mount for mount in download.mounts if not self.is_original(download, mount))
+        return any(mount.covers(path) for mount in new for path in self.compare(download).missing)
+
     def _of_place(self, staging: Staging) -> KeptBecause:
         """Find a proof for a place under any of its names."""
         if staging.is_in_place:
@@ -88,23 +112,65 @@ class SurvivalProofs:
         if record is None or given["lineage"] not in (record.id, *record.replaced):
             return ""
         vouched = vouched_until(self._volumes, location)
-        if record.directory:
-            is_of_content = record.directory == identity_of(location.path)
-        else:
-            is_of_content = is_beside_record(self._volumes, location) or birth_time(location.path) <= vouched
-        # Only the backups that note the last change also renew the record.
-        is_outdated = given["last_change"] and given["created"] and vouched < moment(given["created"]) * 10**9
-        if is_outdated or not is_of_content:
+        # Backups before release 1.4.0, which note no last change, did not renew the record.
+        if (given["last_change"] or record.snapshot) and vouched < _created(destination):
             return ""
-        return "restored" if record.snapshot == destination.requested.snapshot["snapshot"] else "survived"
+        if not self._is_of_directory(record, destination, vouched):
+            return ""
+        snapshot = destination.requested.snapshot["snapshot"]
+        if record.snapshot in (snapshot, DECLINED + snapshot):
+            return "restored" if record.snapshot == snapshot else "chosen"
+        return "" if _has_only_placeholders(destination) else "survived"
+
+    def _is_of_directory(self, record: Lineage, destination: RestoreDestination, vouched: int) -> bool:
+        """Whether the directory for which a record was written is still there, and was not rolled back without it."""
+        location = destination.location
+        if is_beside_record(self._volumes, location):
+            return True
+        last_change = 0 if record.chosen * 10**9 > _created(destination) else destination.given["last_change"]
+        if not location.path.exists() or not has_changed_since(location.path, last_change):
+            return False
+        if not record.directory:
+            return birth_time(directory_of(location.path)) <= vouched
+        directories = [location.path]
+        if location.named_path and location.named_path != location.path:  # a deployment may have moved the link
+            links = routes.links_of(parse_route(destination.given))
+            directories.append(routes.walk(location.named_path, links.get)[-1])
+        return record.directory in map(identity_of, directories)
 
     def _has_survived_without_record(self, destination: RestoreDestination) -> bool:
         """Whether the data has outlived its data root, or is on its own node and has never had a record."""
-        given = destination.given
+        download = destination.download
         path = destination.location.path
         record = current_record(self._volumes.root, destination.location)
         if self._records.is_same_undecided(path) or (record and record.directory in ("", identity_of(path))):
             return False
-        if self.is_original(destination.requested, destination.staging):
-            return has_changed_since(path, given["last_change"])
-        return bool(given["unrecorded"]) and not self._records.has_failed(path)
+        if not self.has_original_files(destination):
+            return bool(destination.given["unrecorded"]) and not self._records.has_failed(path)
+        if download.snapshot["restore"]:
+            return has_changed_since(path, destination.given["last_change"])
+        return not self.compare(download).is_behind
+
+
+def _created(destination: RestoreDestination) -> int:
+    """When the copy was begun, in nanoseconds since 1970, rounded down to a second."""
+    created = destination.given["created"]
+    return int(moment(created)) * 10**9 if created else 0
+
+
+def _predates_copy(file: Path, destination: RestoreDestination) -> bool:
+    return birth_time(file) < _created(destination) + 10**9
+
+
+def _has_only_placeholders(destination: RestoreDestination) -> bool:
+    """Whether all data has given way to new, empty files, such as a .gitkeep."""
+    if not (destination.given["size"] and destination.staging.has_content):
+        return False
+    return not any(size or _predates_copy(file, destination) for file, size in _files(destination.location.path))
+
+
+def _files(path: Path) -> t.Iterator[tuple[Path, int]]:
+    """The regular files at or below a path, with their sizes."""
+    for name, status in walk(path, NOTHING, is_live=True):
+        if stat.S_ISREG(status.st_mode):
+            yield path / os.fsdecode(name), status.st_size

@@ -109,6 +109,7 @@ class LedgerComparison:
         lineages: The lineage of each item. New data starts a new lineage.
         failures: The selected data that is missing.
         lost: The selected data that a point has, and that is on no node.
+        undecided: The items that a restore has found in place of their data, unless the user gives that data up.
         notes: What has been given up, or has vanished, since the ledger was written.
     """
 
@@ -117,6 +118,8 @@ class LedgerComparison:
         self._swarm = selection.swarm
         self._ledger = ledger
         self._known = {entry.lineage: entry for entry in ledger.data}
+        self._other_content = [item for item in self._swarm.items if self._awaits_choice(item)]
+        self.undecided = {item.key for item in self._other_content if not self._is_item_named(item, give_up)}
         self._holders = self._find_holders()
         inherited = {item.key: lineage for lineage, item in self._holders.items()}
         self.lineages = {
@@ -156,6 +159,14 @@ class LedgerComparison:
 
     # -- which item is which data -----------------------------------------------------------------------------
 
+    def _awaits_choice(self, item: DataItem) -> bool:
+        facts = self._swarm.facts.get(item.node.id)
+        return bool(facts and facts.storage and facts.storage.is_undecided(item.data))
+
+    def _is_item_named(self, item: DataItem, selectors: t.Iterable[Selector]) -> bool:
+        names = [name for use in item.uses for name in self._swarm.services[use.service].names]
+        return any(selector.names_data(item.data) or selector.selects_service(names) for selector in selectors)
+
     def _find_holders(self) -> dict[str, DataItem]:
         """Map each lineage to its item. If a restore to another node has left two items, the item in use wins."""
         unmarked = collections.defaultdict(list)
@@ -166,6 +177,8 @@ class LedgerComparison:
         for item in self._swarm.items:
             if item.remote:
                 lineage = network_lineage(item.data, item.remote)
+            elif item.key in self.undecided and not item.lineage:
+                continue
             else:
                 lineage = item.lineage.id if item.lineage else self._by_name(item, unmarked[item.data])
             if lineage:
@@ -225,7 +238,9 @@ class LedgerComparison:
 
     def _stopped_writers(self, known: KnownData) -> list[Use]:
         """The mounts of services that no backup has seen running, if no node has other data of that name for them."""
-        if known.is_retired or any(item.data == known.data for item in self._swarm.items):
+        if known.is_retired or any(
+            item.data == known.data and item.key not in self.undecided for item in self._swarm.items
+        ):
             return []
         mounts = self._swarm.mounts.naming(known.data, self._swarm.any_node)
         uses = (service.use_of(mount, []) for service, mount in mounts if service.facts.activity is Activity.STOPPED)
@@ -323,7 +338,8 @@ class LedgerComparison:
         return self._selection.selects_mount(gap.service, gap.mount, gap.data)
 
     def _is_retired(self, known: KnownData) -> bool:
-        return not self._may_exist(known) and known.lineage not in self._claimed
+        is_awaited = not known.is_retired and any(data == known.data for dummy, data in self.undecided)
+        return not (self._may_exist(known) or is_awaited) and known.lineage not in self._claimed
 
     def _vanished(self) -> t.Iterator[str]:
         for known in self._known.values():
@@ -375,7 +391,8 @@ class LedgerComparison:
         for known in self._known.values():
             for claim in known.claims:
                 changed.update((f"{claim.service}:{claim.template}", slot) for slot in self._moved_on(known, claim))
-        return {self._taken_over[mount_slot].key for mount_slot in changed if mount_slot in self._taken_over}
+        accepted = {item.key for item in self._other_content} - self.undecided
+        return accepted | {self._taken_over[mount_slot].key for mount_slot in changed if mount_slot in self._taken_over}
 
     def _moved_on(self, known: KnownData, claim: Use) -> list[int]:
         """The slots of a claim that have legitimately switched to other data."""

@@ -41,6 +41,7 @@ class Suspects:
         self._services = selection.swarm.services
         self._before = before
         self._lost = {(gap.service.name, gap.mount["Source"], slot) for gap in comparison.lost for slot in gap.slots}
+        self._undecided = comparison.undecided
         self._items = {item.key: item for item in selection.wanted}
         self._planned_dumps: set[Key] = set()
         for node_id, groups in selection.groups.items():
@@ -68,7 +69,9 @@ class Suspects:
 
     def _doubt(self, point: Point, copy: Copy, item: DataItem) -> Doubt | None:
         has_wrong_task = any(use.slots for use in item.uses) and not any(use.slots for use in copy.uses)
-        if has_wrong_task or any(self._replaces_lost_data(point, copy, use) for use in copy.uses):
+        if has_wrong_task or item.key in self._undecided:
+            return SUBSTITUTE
+        if any(self._replaces_lost_data(point, copy, use) for use in copy.uses):
             return SUBSTITUTE
         specs = (self._services[use.service].spec for use in copy.uses)
         return IN_TRANSIT if any(is_being_moved(spec) or RESTORING in spec["Labels"] for spec in specs) else None

@@ -154,7 +154,7 @@ class _Deployments:
         live = self._live_restore(wanted)
         # A cancellation must not send a task back to the node to which it had strayed.
         planned.services = [dataclasses.replace(step, former_nodes=None) for step in live.services]
-        planned.lines = ["Services were deployed or moved before their data had arrived:", *live.lines]
+        planned.lines = ["Services were started or moved before their data had arrived:", *live.lines]
         for placed in wanted if planned.services else ():
             if placed.is_in_use and placed.step not in planned.steps.setdefault(placed.host, []):
                 planned.steps[placed.host].append(placed.step)

@@ -83,6 +83,9 @@ class ContentChoice:
             f"To take the backup and set the content aside, {self._command(_TAKE, entries, operation, is_done)}",
             f"To keep the content and go without the backup, {self._command(_KEEP, entries, operation, is_done)}",
         ]
+        lines.append(
+            "Keep the content if it is your own newer data, such as a disk or files that you have carried over."
+        )
         if len(entries) > 1:
             lines.append("To choose for each of them, divide the names between the two variables.")
         for found in undecided:

@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_docker import FakeDocker
 
 BACKED_UP = {"orders": "first", "photos/cat": "picture", "newest": Link("orders")}
 STOCK = {".gitkeep": ""}
-_PASSED_ON = ("kind", "source", "size", "created", "directories", "last_change")
+_PASSED_ON = ("kind", "source", "size", "created", "directories", "last_change", "route")
 
 
 class Site(DataNode):
@@ -114,8 +114,50 @@ def test_other_content_waits_for_a_choice_and_is_then_set_aside(site, data, copy
 def test_content_that_the_user_keeps_counts_as_the_data_from_then_on(site, data, copy):
     site.lose_everything()
     path = site.fill(data, STOCK)
-    assert [site.outcome(copy, choice) for choice in ("fail", "keep", "fail")] == ["failed", "chosen", "survived"]
+    assert [site.outcome(copy, choice) for choice in ("fail", "keep", "fail")] == ["failed", "chosen", "chosen"]
     assert files(path) == STOCK and site.undecided() == []
+    assert site.outcome(copy, "set_aside") == "replaced" and files(path) == BACKED_UP
+
+
+@only_paths
+@pytest.mark.parametrize(("has_record", "content"), [(True, STOCK), (False, {"orders": "initialized"})])
+def test_the_original_directory_proves_nothing_once_it_was_emptied(site, data, copy, has_record, content):
+    for name in BACKED_UP:
+        (site.srv / "shop" / name).unlink()
+    time.sleep(1.1)
+    site.fill(data, content)
+    if not has_record:
+        site.lose_data_root()
+    assert site.outcome(copy) == "failed"
+
+
+@only_paths
+def test_a_data_disk_with_an_older_version_of_a_file_has_not_survived(site, data, copy):
+    site.lose_data_root()
+    os.utime(site.fill(data, {"orders": "older"}) / "orders", (86400, 86400))
+    assert site.outcome(copy) == "failed"
+
+
+@only_paths
+def test_a_new_disk_inside_surviving_data_needs_a_choice(site, data):
+    site.mount(site.fill(data, BACKED_UP) / "photos")
+    copy = site.back_up(data)
+    assert site.outcome(copy) == "survived"
+    shutil.rmtree(site.srv / "shop/photos")
+    site.mount(site.srv / "shop/photos")
+    assert site.outcome(copy) == "failed"
+
+
+def test_a_link_may_move_on_but_no_directory_in_its_place_may_hide_the_original(site):
+    link = site.srv / "current"
+    write(site.srv, {"5": BACKED_UP, "current": Link("5")})
+    copy = site.back_up(bind(link))
+    link.unlink()
+    write(site.srv, {"6/orders": "newer", "current": Link("6")})
+    assert site.outcome(copy) == "survived"
+    link.unlink()
+    link.mkdir()
+    assert "would stay unused" in site.recover(copy)["msg"]
 
 
 def test_a_surviving_node_keeps_its_newer_data_without_the_repository(site, data, copy):

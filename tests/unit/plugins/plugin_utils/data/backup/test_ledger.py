@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, data_label
 from ansible_collections.quorate.swarm.tests.unit import task_history
-from ansible_collections.quorate.swarm.tests.unit.data_history import History
+from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
 
 
 @pytest.fixture(params=["dbdata", "/srv/db"])
@@ -94,6 +94,22 @@ def test_data_that_was_created_again_on_its_node_is_not_the_same(swarm, source):
     swarm.run("db", "w1")
     assert "Service db has lost" in failures(swarm)
     assert failures(swarm, give_up=[source]) == "" and failures(swarm) == ""
+
+
+@pytest.mark.parametrize("has_service", [True, False])
+def test_content_that_awaits_a_choice_does_not_displace_data_without_a_task(tmp_path, has_service):
+    history = History(tmp_path)
+    if has_service:
+        history.run("idle")
+    history.data["w1"]["idle"] = Stored("orders")
+    history.back_up()
+    original = db_copy(history, "idle").snapshot
+    history.data["w1"]["idle"] = Stored(".gitkeep", is_undecided=True)
+    for dummy in range(2):
+        assert ("has lost" in failures(history)) is has_service
+        assert db_copy(history, "idle").snapshot == original
+    assert failures(history, give_up=["volume/idle"]) == ""
+    assert [copy.snapshot for copy in history.read().copies if not copy.is_retired] != [original]
 
 
 def test_data_that_a_restore_has_replaced_is_not_lost(swarm, source):

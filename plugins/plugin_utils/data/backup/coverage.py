@@ -22,6 +22,7 @@ def with_coverage(
     swarm = selection.swarm
     items = {comparison.lineages[item.key]: item for item in swarm.items}
     selected = {comparison.lineages[item.key] for item in selection.wanted} | {gap.lineage for gap in comparison.lost}
+    selected |= comparison.awaited
     mounts = {(name, mount["Source"]) for name, service in swarm.services.items() for mount in service.mounts}
     previous = {known.lineage: known.coverage for known in earlier.data}
     entries = []

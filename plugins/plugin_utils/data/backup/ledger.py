@@ -337,9 +337,14 @@ class LedgerComparison:
     def _is_selected(self, gap: MissingData) -> bool:
         return self._selection.selects_mount(gap.service, gap.mount, gap.data)
 
+    @functools.cached_property
+    def awaited(self) -> set[str]:
+        """The lineages in whose place a restore has found other content."""
+        names = {data for dummy, data in self.undecided}
+        return {known.lineage for known in self._known.values() if known.data in names and not known.is_retired}
+
     def _is_retired(self, known: KnownData) -> bool:
-        is_awaited = not known.is_retired and any(data == known.data for dummy, data in self.undecided)
-        return not (self._may_exist(known) or is_awaited) and known.lineage not in self._claimed
+        return not self._may_exist(known) and known.lineage not in self._claimed and known.lineage not in self.awaited
 
     def _vanished(self) -> t.Iterator[str]:
         for known in self._known.values():

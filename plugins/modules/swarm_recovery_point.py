@@ -131,6 +131,12 @@ points:
   type: list
   elements: dict
 archive: {description: Path of the raft archive. Empty without O(with_archive)., returned: with V(read), type: str}
+earlier_swarms:
+  description: With O(with_archive), the C(newest) point and the C(nodes) of each swarm whose points are all older than this swarm's.
+  returned: with V(read)
+  type: list
+  elements: dict
+  version_added: 1.4.0
 chosen:
   description: For each swarm, its C(point), C(points) and C(archive).
   returned: with V(read_each)

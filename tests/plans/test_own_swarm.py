@@ -6,11 +6,14 @@
 from __future__ import annotations
 
 import re
+import time
 
 import pytest
-from cases import DATA, RED, all_up, data_of, swarm_with_data
+from cases import DATA, RED, all_up, data_of, new_key, swarm_with_data
 from interpreter import Run
 from test_plans import Site
+
+NEW = "new".ljust(25, "0")
 
 
 @pytest.fixture
@@ -96,3 +99,61 @@ def test_a_restore_from_a_recovery_point(site, founder, is_named, is_latest):
     site.world.leave(host)
     assert not Run(site.world, "restore", options).failures
     assert data_of(site) == DATA
+
+
+def test_an_unrelated_swarm_is_not_told_to_leave(site):
+    variables = swarm_with_data(site)
+    Run(site.world, "backup_data", variables)
+    site.world.add_swarm("other", ["b1"])
+    rejoin = Run(site.world, "rejoin_manager", {"rejoin_manager_host": "b1"})
+    restore = Run(site.world, "restore", {**variables, "swarm_recovery_point": "latest", "restore_host": "b1"})
+    for run in (rejoin, restore):
+        assert run.failures
+        assert "b1 is in a swarm of its own" in output_of(run) and "swarm leave" not in output_of(run)
+
+
+@pytest.fixture
+def options(site):
+    """The options of a restore, after a backup of the single server m1."""
+    repository = {"repository": f"local:{site.controller}/repository", "password": new_key("data"), "initialize": True}
+    variables = {"swarm_data_repository": repository}
+    site.world.add_swarm(RED, ["m1"])
+    deploy_and_back_up(site, "m1", "orders", variables)
+    time.sleep(1)  # the IDs of points count seconds
+    return {**variables, "swarm_recovery_point": "latest", "restore_confirmed": True, "restore_move_address": True}
+
+
+def deploy_and_back_up(site, name, rows, variables):
+    host = site.world.hosts[name]
+    host["data"] = {"db": rows}
+    database = {"source": "db", "labels": {"quorate.swarm.backup": "true"}, "slots": [host["node"]]}
+    site.world.swarms[host["cluster"]]["applications"] = {"db": database}
+    assert not Run(site.world, "backup_data", variables).failures
+
+
+def test_a_backup_of_the_new_swarm_does_not_hide_the_lost_one(site, options):
+    site.world.lose("m1")
+    site.world.add_swarm(NEW, [])
+    site.world.enter("m1", NEW, "manager")
+    deploy_and_back_up(site, "m1", "empty tables", options)
+    refused = Run(site.world, "restore", options)
+    assert refused.failures
+    assert set(re.findall(r"swarm_archive_cluster_id=(\w+)", output_of(refused))) == {RED, NEW}
+    assert not Run(site.world, "restore", {**options, "swarm_archive_cluster_id": NEW}).failures
+    for cluster_id, rows in ((NEW, "empty tables"), (RED, "orders")):
+        site.world.lose("m1")
+        assert not Run(site.world, "restore", {**options, "swarm_archive_cluster_id": cluster_id}).failures
+        assert not Run(site.world, "restore", options).failures
+        assert site.world.hosts["m1"]["data"] == {"db": rows}
+
+
+@pytest.mark.parametrize("is_lost", [False, True])
+def test_the_swarm_of_another_host_stops_no_restore(site, options, is_lost):
+    site.world.add_swarm(NEW, ["b1"])
+    other_host = site.world.hosts.pop("m1")
+    deploy_and_back_up(site, "b1", "pages", options)
+    if not is_lost:
+        site.world.hosts["m1"] = other_host
+    run = Run(site.world, "restore", {**options, "restore_host": "b1", "restore_join": False})
+    assert not run.failures
+    assert (f"swarm_archive_cluster_id={RED}" in output_of(run)) == is_lost

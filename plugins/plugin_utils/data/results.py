@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     Copy,
     Ledger,
     Point,
+    PointNode,
     Review,
     SavedImage,
 )
@@ -120,6 +121,14 @@ class PassedOver:
 
 
 @dataclasses.dataclass(frozen=True)
+class EarlierSwarm:
+    """Another swarm of the repository, whose backups ended before those of the chosen swarm began."""
+
+    newest: ListedPoint
+    nodes: list[PointNode]  #: empty if its manifest cannot be read
+
+
+@dataclasses.dataclass(frozen=True)
 class ChosenPoint:
     point: Point
     points: list[ListedPoint]  #: all of its swarm, newest first
@@ -130,6 +139,7 @@ class ChosenPoint:
     problems: list[str] = dataclasses.field(default_factory=list)  #: sentences on bad manifests and archives
     changed: bool = False
     unarchived_services: list[str] = dataclasses.field(default_factory=list)  #: those that an older archive lacks
+    earlier_swarms: list[EarlierSwarm] = dataclasses.field(default_factory=list)  #: read only with the archive
 
 
 @dataclasses.dataclass(frozen=True)

@@ -211,7 +211,10 @@ def _find_swarm(infos: HostInfos, target: str) -> Swarm:
         if any(_is_former(info, node) for node in swarm.view.nodes):
             known.append(swarm)
     if cluster_id and cluster_id not in found:
-        if other_swarm.is_alone(info) or (known and info.state == "manager"):
+        if other_swarm.is_alone(info) and not known:
+            cause = f"{other_swarm.describe(target, info)}, and no other swarm with a quorum lists it as a node"
+            raise _refused(target, cause, "Check rejoin_manager_host")
+        if known and info.state == "manager":
             remedy = f"{other_swarm.way_out(target, info)}. Then run this again"
             raise _refused(target, other_swarm.describe(target, info), remedy)
         raise _refused(

@@ -72,6 +72,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.checks import RestoreChecks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.comparison import (
     add_host_state,
+    check_earlier_swarms,
     differences,
     lost_nodes,
     refuse_own_swarm,
@@ -200,10 +201,13 @@ def compare(play: Play) -> ArchiveComparison:
     if manifest is None:
         return ArchiveComparison()
     cluster = manifest.cluster.id
-    refuse_own_swarm(restoration, cluster, infos[host])
+    refuse_own_swarm(restoration, cluster, infos)
     comparison = ArchiveComparison(cluster_id=cluster, lines=[f"Archive {restoration.archive_name} of swarm {cluster}"])
+    chosen = chosen_point(play)
+    if chosen and not (chosen.is_exact or play.shared.swarm_archive_cluster_id or restoration.options.replace_state):
+        comparison.lines += check_earlier_swarms(host, chosen, infos)
     _add_replacements(comparison, play, restoration, manifest)
-    _add_engines(comparison, infos, host, manifest, chosen_point(play))
+    _add_engines(comparison, infos, host, manifest, chosen)
     comparison.lost_nodes = lost_nodes(infos, manifest, comparison.successors)
     if not restoration.options.replace_state:
         add_host_state(

@@ -27,7 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_ch
     matching_copies,
     named_copies,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, EarlierSwarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement
@@ -215,7 +215,19 @@ def read_chosen(
     failed: set[str] = set()
     with contextlib.suppress(SwarmError):  # an unreadable record must not stop a restore
         failed = VerificationStore(catalog.repository, catalog.last_listing).read(chosen.cluster_id).failed_archives
-    return history.best_with_archive(archive_directory, failed)
+    best = history.best_with_archive(archive_directory, failed)
+    return dataclasses.replace(best, earlier_swarms=list(_earlier_swarms(catalog, listed, chosen.cluster_id)))
+
+
+def _earlier_swarms(catalog: Catalog, listed: t.Sequence[ListedPoint], cluster_id: str) -> t.Iterator[EarlierSwarm]:
+    first = min(point.id for point in listed if point.cluster_id == cluster_id)
+    newest = {point.cluster_id: point for point in reversed(listed)}
+    for point in newest.values():
+        if point.id < first:
+            nodes = []
+            with contextlib.suppress(SwarmError):  # damage to another swarm's point must not stop a restore
+                nodes = catalog.read(point).nodes
+            yield EarlierSwarm(point, nodes)
 
 
 def _services_since(older: Point, newer: Point) -> list[str]:

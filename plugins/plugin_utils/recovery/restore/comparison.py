@@ -11,9 +11,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import kind_of, recorded_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
     ArchiveComparison,
@@ -26,16 +28,54 @@ _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
 _OWN_LABELS = "labels.quorate.swarm."
 
 
-def refuse_own_swarm(restoration: Restoration, cluster_id: str, info: HostInfo) -> None:
+def refuse_own_swarm(restoration: Restoration, cluster_id: str, infos: HostInfos) -> None:
     """Raise Refused if the host has founded another swarm than the archived one, unless that may be replaced."""
     host = restoration.host
+    info = infos[host]
     if other_swarm.is_alone(info) and info.cluster_id != cluster_id and not restoration.options.allow_other_cluster:
-        raise Refused(
-            f"restore swarm {cluster_id}",
-            other_swarm.describe(host, info),
+        remedy = (
             f"{other_swarm.way_out(host, info)}. Then run this again. To quarantine its state instead, add "
-            "-e restore_allow_other_cluster=true -e restore_replace_state=true",
+            "-e restore_allow_other_cluster=true -e restore_replace_state=true"
         )
+        if _is_running(cluster_id, infos):
+            remedy = (
+                f"Swarm {cluster_id} is running on other hosts. Check restore_host, and which backup you have named"
+            )
+        raise Refused(f"restore swarm {cluster_id}", other_swarm.describe(host, info), remedy)
+
+
+def check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> list[str]:
+    """Warn of the lost swarms that the user may mean, if the point is of a swarm that the host has founded since.
+
+    Raises:
+        Refused: Such a swarm had a node with the host's name.
+    """
+    info = infos[host]
+    if not other_swarm.is_alone(info) or info.cluster_id != chosen.point.cluster_id or info.state_directory.origin:
+        return []
+    lines = []
+    former = []
+    for swarm in sorted(chosen.earlier_swarms, key=lambda earlier: earlier.newest.id, reverse=True):
+        cluster_id = swarm.newest.cluster_id
+        if _is_running(cluster_id, infos):
+            continue
+        choice = f"-e swarm_archive_cluster_id={cluster_id} (newest point {swarm.newest})"
+        lines.append(warning(f"The repository also has an earlier swarm. If you mean that one, add {choice}"))
+        if any(node.host == host or node.hostname == info.hostname for node in swarm.nodes):
+            former.append(choice)
+    if former:
+        raise Refused(
+            "choose the swarm to restore",
+            f"{other_swarm.describe(host, info)}, and the repository also has an earlier swarm with a host of that name",
+            f"To keep the running swarm, add -e swarm_archive_cluster_id={info.cluster_id} (newest point "
+            f"{chosen.points[0]}). To restore the earlier swarm, {host} must leave its own. "
+            f"{other_swarm.way_out(host, info)}. Then run this again with {' or '.join(former)}",
+        )
+    return lines
+
+
+def _is_running(cluster_id: str, infos: HostInfos) -> bool:
+    return any(info.state == "manager" and info.cluster_id == cluster_id for info in infos.values())
 
 
 def add_host_state(

@@ -41,7 +41,7 @@ def walk(source: Path | str, link_at: t.Callable[[Path], str | None]) -> list[Pa
     names = list(Path(source).parts)
     followed = 0
     while names:
-        current = Path(os.path.normpath(current / names.pop(0)))
+        current = Path(os.path.normpath(current / names.pop(0)).replace("//", "/"))  # normpath keeps a leading pair
         passed.append(current)
         target = link_at(current)
         if target and followed < _MOST_LINKS:

@@ -19,11 +19,10 @@ from pathlib import Path
 
 from ..engine.storage import is_network_file_system
 from ..host import mounts as mount_table
+from .routes import walk
 
 #: Seconds in which a share must answer.
 PATIENCE = 5.0
-#: The kernel follows no more links in one path (path_resolution(7)).
-_MOST_LINKS = 40
 
 
 class _Shares:
@@ -56,28 +55,21 @@ def real_path(path: Path | str, *, wait: bool = False) -> Path:
     shares = _shares()
     if not shares.points:
         return Path(os.path.realpath(path))
-    real = "/"
-    names = list(Path(path).absolute().parts[1:])
-    followed = 0
-    while names:
-        real = os.path.normpath(os.path.join(real, names.pop(0)))
-        if wait and real in shares.points:
-            shares.awaited.add(real)
-        if shares.is_stalled_point(real):
-            return Path(os.path.normpath(os.path.join(real, *names)))
-        if followed < _MOST_LINKS and os.path.islink(real):
-            followed += 1
-            target = os.readlink(real)
-            names = [*target.split("/"), *names]
-            real = "/" if os.path.isabs(target) else os.path.dirname(real)
-    return Path(real)
+
+    def link_at(entry: Path) -> str:
+        if wait and str(entry) in shares.points:
+            shares.awaited.add(str(entry))
+        return os.readlink(entry) if not _is_on_stalled_share(entry) and os.path.islink(entry) else ""
+
+    return walk(Path(path).absolute(), link_at)[-1]
 
 
 def is_stalled(path: Path | str) -> bool:
     """Whether a path leads to a share that does not answer."""
-    if not _shares().points:
-        return False
-    real = real_path(path)
+    return bool(_shares().points) and _is_on_stalled_share(real_path(path))
+
+
+def _is_on_stalled_share(real: Path) -> bool:
     return any(is_stalled_point(str(directory)) for directory in (real, *real.parents))
 
 

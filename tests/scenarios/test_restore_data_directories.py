@@ -10,6 +10,8 @@ from helpers import markers
 from helpers.data import volumes
 from helpers.markers import Site
 
+from quorate_lab.process import wait_until
+
 VOLUMES = "/var/lib/docker/volumes"
 CONFIRMED = "restore_data_confirmed=true"
 MOVE_TO_LARGER_DISK = f"""set -e
@@ -67,7 +69,7 @@ def test_the_directory_of_a_volume_was_deleted(site):
     host.run(f"rm -r {VOLUMES}/db")
     markers.overwrite(site.lab, before["web.1"], "second-night")
     incomplete = site.run("backup_data", check_rc=False)
-    assert incomplete.rc == 2 and "volume db" in incomplete.stdout
+    assert incomplete.rc == 2 and "restore_data=volume/db" in incomplete.stdout
     markers.overwrite(site.lab, before["web.1"], "spoiled")
 
     site.run("restore_data", "restore_data=service/db,service/web", CONFIRMED)
@@ -75,3 +77,20 @@ def test_the_directory_of_a_volume_was_deleted(site):
     assert host.run(permissions).stdout == original_permissions
     site.back_up()
     assert_only_volumes(host, ["db", "web"])
+
+
+def test_the_directories_of_an_unused_and_of_a_bound_volume_were_deleted(site):
+    host = site.lab.host("m1")
+    host.run("mkdir /srv/db && docker volume create --opt=type=none --opt=o=bind --opt=device=/srv/db db")
+    host.run(f"docker volume create old && rm -r {VOLUMES}/old")
+    markers.create(host, "db", "db")
+    before = markers.tasks(site.lab, 1)
+    assert "docker volume rm old" in site.run("backup_data", "swarm_data_select=all").stdout
+    host.run("docker volume rm old")
+
+    markers.overwrite(site.lab, before["db.1"], "spoiled")
+    host.run("docker service scale --detach db=0")
+    wait_until(lambda: f"{VOLUMES}/db/" not in host.run("cat /proc/mounts").stdout, timeout=60, what="the unmount")
+    host.run(f"rm -r {VOLUMES}/db && docker service update --detach --no-resolve-image --force --replicas=1 db")
+    assert "has changed since" not in site.run("restore_data", "restore_data=service/db", CONFIRMED).stdout
+    assert markers.identities(markers.tasks(site.lab, 1)) == markers.identities(before)

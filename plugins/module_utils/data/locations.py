@@ -208,10 +208,13 @@ class Volumes:
         if not self.exists(name):
             self.create(name, labels=location.labels, options=location.options)
         directory = self.directory(name).parent
-        if location.is_in_data_root and not os.path.lexists(directory):
+        if not os.path.lexists(directory):
             directory.mkdir()
             directory.chmod(0o701)  # as the engine sets it
             sync_directory(directory.parent)
+        if not location.is_in_data_root and not os.path.lexists(self.directory(name)):
+            self.directory(name).mkdir()  # the engine mounts the content here
+            sync_directory(directory)
 
     def remove(self, name: str) -> None:
         """Remove a volume with its content, if it exists."""

@@ -13,13 +13,14 @@ from ..host import mounts as mount_table
 from ..listing import size_text
 from .network import is_on_network
 from .shares import real_path
-from .trees import entry_sizes
+from .trees import entry_sizes, has_content
 
 MOST_BYTES = 10_000_000
 MOST_ENTRIES = 1000
 MISSING = "it does not exist"
 OF_SYSTEM = "it belongs to the operating system"
 SPANS_FILE_SYSTEMS = "it contains another file system"
+HAS_FILES_AND_MOUNTS = "it contains another file system besides its own files"
 #: What monitors read besides the system paths of engine/storage.py. Unlike those, a user can select it by name.
 _OF_SYSTEM = re.compile(
     r"/usr|/var|/var/lib|/(boot|lib|lib64|usr/lib|usr/lib64|var/lib/docker)(/.*)?"
@@ -47,8 +48,8 @@ def why_unfit(source: str) -> str:
         return OF_SYSTEM
     if is_on_network(path):
         return "it is on a network file system"
-    if any(path in point.parents for point in mount_table.mount_points()):
-        return SPANS_FILE_SYSTEMS
+    if points := {point for point in mount_table.mount_points() if path in point.parents}:
+        return HAS_FILES_AND_MOUNTS if has_content(path, points) else SPANS_FILE_SYSTEMS
     try:
         status = path.stat()
         is_own_directory = stat.S_ISDIR(status.st_mode) and not may_be_own_file(source)

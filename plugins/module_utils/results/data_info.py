@@ -24,6 +24,7 @@ class VolumeInfo:
     obstacle: str = ""  #: why it cannot be backed up, such as `network volume`; empty if it can
     containers: list[str] = dataclasses.field(default_factory=list)  #: names of the running containers that mount it
     path: str = ""  #: of its content, without symbolic links; empty with an obstacle
+    is_deleted: bool = False  #: whether the engine still lists it, although its directory was deleted
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,7 +88,10 @@ class Revision:
     """Short digests that show whether a service has changed."""
 
     spec: str = ""  #: of its container, apart from the secrets
-    secrets: str = ""
+    secrets: str = ""  #: of their IDs
+    #: Like these two, but independent of IDs and of the order of mounts. Empty before release 1.4.0.
+    normal_spec: str = ""
+    secret_names: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -106,7 +110,8 @@ class ServiceDataInfo:
     revision: Revision = Revision()
     has_just_crashed: bool = False  #: whether it may be running only between two crashes
     stray_labels: list[StrayLabel] = dataclasses.field(default_factory=list)
-    is_plain_registry: bool = False  #: see engine/registry_service.py
+    registry_directory: str = ""  #: see engine/registry_service.py
+    is_registry_cache: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

@@ -30,6 +30,7 @@ from ...data.routes import LocalPaths, links_of
 from ...data.scripts import ENDING_TIME
 from ...data.selinux import label_of
 from ...data.streams import store_chunks
+from ...data.volume_guard import guard_of
 from ...data.workspace import remove_leftovers
 from ...encoding import Json
 from ...engine.storage import paths_overlap
@@ -220,7 +221,7 @@ class DataBackup:
     def _item(self, location: Location, given: Json, private: PrivatePlaces, *, is_dumped: bool) -> Item:
         attempted = f"back up {location}"
         if not location.path.exists():
-            raise Refused(attempted, f"{location.path} does not exist", "Check the service's mounts")
+            raise Refused(attempted, f"{location.path} does not exist", self._remedy_for_missing(location))
         if is_dumped and given["excludes"]:
             raise Refused(attempted, "a dump cannot exclude paths", "Omit excludes, or use another method")
         excludes = Excludes([*given["excludes"], *(_NOT_DATA if location.is_network else ())])
@@ -237,6 +238,15 @@ class DataBackup:
                 "Check these patterns"
             )
         return Item(location, measured.allocated, given["lineage"], given["chosen"], excludes)
+
+    def _remedy_for_missing(self, location: Location) -> str:
+        guard = guard_of(self._volumes, location)
+        if guard is None:
+            return "Check the service's mounts"
+        if guard.is_set:
+            return "The volume awaits its data. Let quorate.swarm.restore finish, or run it again"
+        command = f"ansible-playbook quorate.swarm.restore_data -e restore_data={location.data.selector}"
+        return f"If it was deleted, restore it with {command}"
 
     def _store_files(self, method: str, items: t.Sequence[Item]) -> None:
         with self._explain_errors(items):

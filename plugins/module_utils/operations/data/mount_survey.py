@@ -21,6 +21,7 @@ from ...data.trees import entry_sizes, has_content
 from ...encoding import Json
 from ...engine.registry_service import REGISTRY_DIRECTORY
 from ...engine.storage import bound_path
+from ...host import mounts as mount_table
 from ...results.data_info import AnonymousMount, ContainerMount, StandaloneContainer, VolumeInfo
 
 _MOST_MEASURED_ENTRIES = 20_000
@@ -83,13 +84,13 @@ def _bound_by_tasks(containers: t.Iterable[Json], root: Path) -> t.Iterator[tupl
 
 
 def bare_parents(read_only: t.Mapping[str, str], data_paths: t.Collection[str]) -> dict[str, list[str]]:
-    """Find the read-only paths whose files are all in some of the real `data_paths`, and return those for each."""
+    """Find the read-only paths whose own files are all in some of the real `data_paths`, and return those for each."""
     found = {}
     for source, reason in read_only.items():
         inner = sorted({path for path in data_paths if path.startswith(f"{source}/")})
         if not inner or reason in (OF_SYSTEM, SPANS_FILE_SYSTEMS) or is_on_network(Path(source)):
             continue
-        if not has_content(Path(source), set(map(Path, inner))):
+        if not has_content(Path(source), {*map(Path, inner), *mount_table.mount_points()}):
             found[source] = inner
     return found
 

@@ -7,8 +7,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import hashlib
-import json
 import os
 import typing as t
 from pathlib import Path
@@ -19,6 +17,7 @@ from ...data.locations import content_path, is_started, is_system_mount, name_of
 from ...data.lock import holder
 from ...data.network import remotes
 from ...data.shares import is_stalled, real_path
+from ...data.volume_guard import VolumeGuard
 from ...encoding import Json
 from ...engine.activity import activity_of, has_started, is_presumed_one_shot, runs_to_completion
 from ...engine.client import Engine
@@ -26,11 +25,11 @@ from ...engine.data_environment import data_environment
 from ...engine.model import Task
 from ...engine.placement import REPLACED
 from ...engine.purpose import is_declared_job
-from ...engine.registry_service import is_plain_registry
+from ...engine.registry_service import is_registry_cache, registry_directory
 from ...engine.running_tasks import by_service, has_just_crashed
-from ...engine.storage import BACKUP
+from ...engine.storage import BACKUP, bound_path
 from ...engine.stray_labels import stray_labels
-from ...results.data_info import DataInfo, ImageInfo, Replica, Revision, ServiceDataInfo, StandaloneWriter, VolumeInfo
+from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
 from ..recovery.read_storage import storage_of
 from .mount_survey import (
@@ -41,6 +40,7 @@ from .mount_survey import (
     routes_of_mounts,
     standalone_containers,
 )
+from .revision import revision_of
 
 
 def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
@@ -48,7 +48,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
     containers = engine.containers()
     info = engine.info()
     recorded = list(read_lineages(root))
-    volumes = _volumes(engine, containers, {record.source for record in recorded})
+    volumes = _volumes(engine, containers, {record.source for record in recorded}, root)
     names = {volume.name for volume in volumes}
     lineages = []
     for record in recorded:
@@ -85,7 +85,7 @@ def data_facts(engine: Engine, is_manager: bool, root: Path) -> DataInfo:
     )
 
 
-def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable[str]) -> list[VolumeInfo]:
+def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable[str], root: Path) -> list[VolumeInfo]:
     """Describe the volumes of this engine.
 
     A restored or set-aside volume counts as data once a container mounts it, and still does after its first backup.
@@ -105,8 +105,18 @@ def _volumes(engine: Engine, containers: t.Sequence[Json], backed_up: t.Iterable
             continue
         obstacle = obstacle_of(volume, shared)
         path = "" if obstacle else str(content_path(volume))
-        found.append(VolumeInfo(volume["Name"], obstacle, sorted(users[volume["Name"]]), path))
+        is_deleted = not obstacle and _is_deleted(volume, root)
+        found.append(VolumeInfo(volume["Name"], obstacle, sorted(users[volume["Name"]]), path, is_deleted))
     return found
+
+
+def _is_deleted(volume: Json, root: Path) -> bool:
+    """Whether the content of a local volume is gone. Behind a link or a bound path, its disk may only be unmounted."""
+    directory = root / "volumes" / volume["Name"] / "_data"
+    if bound_path(volume.get("Options") or {}) or is_stalled(directory) or os.path.lexists(directory):
+        return False
+    is_in_reach = os.path.isdir(root / "volumes") and not os.path.islink(directory.parent)
+    return is_in_reach and not VolumeGuard(root, volume["Name"]).is_set
 
 
 def _standalone_writers(containers: t.Iterable[Json], root: Path) -> t.Iterator[StandaloneWriter]:
@@ -163,17 +173,10 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
         may_change_nodes=is_declared_job(service["Spec"]) or is_presumed_one_shot(service["Spec"], history),
         has_just_crashed=has_just_crashed(history),
         stray_labels=list(stray_labels(service["Spec"])),
-        is_plain_registry=is_plain_registry(container),
-        revision=Revision(
-            spec=_digest({name: value for name, value in container.items() if name != "Secrets"}),
-            secrets=_digest(sorted(secret.get("SecretID", "") for secret in container.get("Secrets") or ())),
-        ),
+        registry_directory=registry_directory(container),
+        is_registry_cache=is_registry_cache(container),
+        revision=revision_of(container),
     )
-
-
-def _digest(value: object) -> str:
-    """Only 16 bits, so that nobody can confirm a guess at a password in the environment."""
-    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:4]
 
 
 def _replica(history: t.Sequence[Task]) -> Replica:

@@ -9,7 +9,10 @@ import collections
 import re
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import SPANS_FILE_SYSTEMS
+from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import (
+    HAS_FILES_AND_MOUNTS,
+    SPANS_FILE_SYSTEMS,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
@@ -18,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.mount_ro
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs import (
     HIDDEN,
+    IMAGE_STORE,
     DataNeed,
     Needs,
     ServiceNeeds,
@@ -26,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.read_only import belongs_to_system
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.registry_storage import (
     registries_that_lose_images,
+    unmounted_image_stores,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
@@ -60,6 +65,12 @@ def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
             reason = f"it has a database of {size_text(hidden.size)} outside the mount below it"
         remedy = f"Copy its content into a named volume, and mount that at {hidden.target}"
         found[hidden.service].data.append(DataNeed(hidden.node_id, HIDDEN, hidden.target, reason=reason, remedy=remedy))
+    for service, directory in unmounted_image_stores(selection):
+        needs = found[service.name].data
+        is_reported = any(need.kind == HIDDEN and need.source == directory for need in needs)
+        if not is_reported and not swarm.is_declared(service, directory):
+            remedy = f"Copy its content into a named volume, and mount that at {directory}"
+            needs.append(DataNeed("", IMAGE_STORE, directory, reason="it is in no named volume", remedy=remedy))
     return Needs(found)
 
 
@@ -92,6 +103,8 @@ def _add_mount(
             needs.data.extend(
                 DataNeed(part.node.id, part.data.kind, part.data.source, path=part.path) for part in parts
             )
+            if swarm.facts[item.node.id].read_only_paths.get(item.data.source) == HAS_FILES_AND_MOUNTS:
+                needs.dependencies.append(f"host path {item.data.source}")
             continue
         must_exist = bool(storage.bound_path(storage.driver_of(mount)[1]))
         if is_path:
@@ -111,7 +124,7 @@ def _add_mount(
 
 
 def _shows_host(selection: DataSelection, item: DataItem) -> bool:
-    """Whether a path is a part of the operating system, or a directory of mount points that no service writes to."""
+    """Whether a path is a part of the operating system, or has only mount points and no service writes to it."""
     facts = selection.swarm.facts.get(item.node.id)
     has_mount_points = facts is not None and facts.read_only_paths.get(item.data.source) == SPANS_FILE_SYSTEMS
     return belongs_to_system(selection.swarm, item) or (has_mount_points and not item.writers)

@@ -12,6 +12,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 VERSION = 1
 #: The kind of a need whose source is the path of an anonymous volume in the container.
 HIDDEN = "anonymous volume at"
+#: The kind of a need whose source is the directory of a registry's images in the container.
+IMAGE_STORE = "image store at"
 
 
 @dataclasses.dataclass(frozen=True)

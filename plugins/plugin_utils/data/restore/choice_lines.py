@@ -94,8 +94,10 @@ def older_data(point: Point, copy: Copy) -> dict[str, str]:
     for name in sorted({use.service for use in copy.uses}) if "" < copy.point < point.id else ():
         change = "It is not known whether its spec or secrets changed since"
         if (then := copy.revisions.get(name)) and (now := point.revisions.get(name)):
-            parts = _changed_parts(then, now)
-            change = f"Its {parts} changed since" if parts else "Its spec and secrets are the same as then"
+            if parts := _changed_parts(then, now):
+                change = f"Its {parts} changed since"
+            elif (then.spec, then.secrets) == (now.spec, now.secrets):
+                change = "Its spec and secrets are the same as then"
         sentences[name] = f"service {name} gets older data, of {copy.point}. {change}"
     return sentences
 
@@ -123,7 +125,11 @@ def _change_since(point: Point, copy: Copy, name: str, service: ServiceDataInfo)
 
 
 def _changed_parts(then: Revision, now: Revision) -> str:
-    return " and ".join(part for part in ("spec", "secrets") if getattr(then, part) != getattr(now, part))
+    """Name what has provably changed. The digests of releases before 1.4.0 also differ without a change."""
+    if not (then.normal_spec and now.normal_spec):
+        return ""
+    changes = {"spec": then.normal_spec != now.normal_spec, "secrets": then.secret_names != now.secret_names}
+    return " and ".join(part for part, has_changed in changes.items() if has_changed)
 
 
 def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.Iterator[str]:

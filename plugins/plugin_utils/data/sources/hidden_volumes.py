@@ -36,7 +36,7 @@ def find_hidden_volumes(
     uses = {(item.node.id, use.service, use.target): (item, use) for item in copied for use in item.uses}
     for node_id, facts in swarm.facts.items():
         for hidden in facts.anonymous_mounts:
-            if hidden.service_id not in services:
+            if hidden.service_id not in services or services[hidden.service_id].facts.is_registry_cache:
                 continue
             service = services[hidden.service_id]
             if any(swarm.is_declared(service, name) for name in (hidden.volume, hidden.target)):

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import posixpath
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import storage
@@ -16,24 +17,32 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.service
 
 def registries_that_lose_images(selection: DataSelection) -> set[str]:
     """The names of the services that are known to be registries, and to return empty."""
-    with_anonymous_images = set()
-    for facts in selection.swarm.facts.values():
-        for mount in facts.anonymous_mounts:
-            if mount.target == REGISTRY_DIRECTORY:
-                with_anonymous_images.add(mount.service_id)
-    names = set()
+    names = {service.name for service, dummy in unmounted_image_stores(selection)}
     for name, service in selection.swarm.services.items():
-        lacks_storage = service.facts.is_plain_registry and not has_lasting_storage(selection, service)
-        if lacks_storage or service.facts.id in with_anonymous_images:
+        if service.facts.registry_directory and not has_lasting_storage(selection, service):
             names.add(name)
     return names
+
+
+def unmounted_image_stores(selection: DataSelection) -> t.Iterator[tuple[Service, str]]:
+    """Yield each registry that keeps its images in an anonymous volume or in its container, with their directory."""
+    with_anonymous_images = set()
+    for facts in selection.swarm.facts.values():
+        for anonymous in facts.anonymous_mounts:
+            if anonymous.target == REGISTRY_DIRECTORY:
+                with_anonymous_images.add(anonymous.service_id)
+    for service in selection.swarm.services.values():
+        if service.facts.id in with_anonymous_images and not service.facts.is_registry_cache:
+            yield service, REGISTRY_DIRECTORY
+        elif _has_own_directory(service) and not _image_mounts(service):
+            yield service, service.facts.registry_directory
 
 
 def has_lasting_storage(selection: DataSelection, service: Service) -> bool:
     """Whether a service has a mount for images that is backed up, is shared, or else is a gap of that service."""
     copied = {use.target for item in selection.wanted for use in item.uses if use.service == service.name}
     policy = storage.Policy(disposable=selection.swarm.workloads.policy.disposable)
-    for mount in filter(_may_hold_images, storage.mounts_of(service.spec)):
+    for mount in _image_mounts(service):
         as_local = {"Type": "volume", "Source": mount["Source"]}
         spec = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [as_local]}}}
         is_disposable = not storage.local_data(spec, policy)
@@ -42,9 +51,20 @@ def has_lasting_storage(selection: DataSelection, service: Service) -> bool:
     return False
 
 
-def _may_hold_images(mount: Json) -> bool:
+def _has_own_directory(service: Service) -> bool:
+    return service.facts.registry_directory not in ("", REGISTRY_DIRECTORY)
+
+
+def _image_mounts(service: Service) -> list[Json]:
+    return [mount for mount in storage.mounts_of(service.spec) if _may_hold_images(service, mount)]
+
+
+def _may_hold_images(service: Service, mount: Json) -> bool:
     if not mount.get("Source") or storage.is_anonymous(mount) or storage.is_system_path(mount["Source"]):
         return False
     if storage.driver_of(mount)[1].get("type") == "tmpfs":
         return False
-    return not mount.get("ReadOnly") or posixpath.normpath(mount["Target"]) == REGISTRY_DIRECTORY
+    target = posixpath.normpath(mount["Target"])
+    if _has_own_directory(service):
+        return storage.paths_overlap(target, service.facts.registry_directory)
+    return not mount.get("ReadOnly") or target == REGISTRY_DIRECTORY

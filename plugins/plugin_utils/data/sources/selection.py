@@ -45,6 +45,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_d
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 
+_DELETED = "its directory was deleted"
 _NEEDS_BIND_MOUNTS = "bind mounts need swarm_data_bind_mounts=true, or their path in swarm_data_select"
 
 
@@ -83,6 +84,9 @@ class DataSelection:
         for item in self.unprotected_bind_mounts:  # the readiness covers those of working services
             if not any(swarm.services[use.service].is_working for use in item.writers):
                 self.notes.append(_unprotected_note(item))
+        self.notes += [
+            _deleted_note(item) for item in swarm.items if item.is_deleted and self._why_unwanted(item) == _DELETED
+        ]
         self.doubtful_nodes: list[str] = []
         self.failures = [
             *self._service_problems(),
@@ -185,6 +189,8 @@ class DataSelection:
             return "disposable, shared or read-only. Name it in swarm_data_select to back it up"
         if not self._is_in_scope(item):
             return "not selected"
+        if item.is_deleted and not item.uses and not item.containers:
+            return _DELETED
         if item.data.kind != "volume" and not self._site.swarm_data_bind_mounts:
             return _NEEDS_BIND_MOUNTS
         return ""
@@ -375,6 +381,13 @@ class DataSelection:
         self.excludes.update((item.key, exclusion.patterns(item, [item], ())) for item in self.optional)
         self.notes += exclusion.failures[known:]
         return groups
+
+
+def _deleted_note(item: DataItem) -> str:
+    return (
+        f"The {item} was left out: {_DELETED}, and no service mounts it. If you no longer need it, run "
+        f"'docker volume rm {item.data.source}' there"
+    )
 
 
 def _unprotected_note(item: DataItem) -> str:

@@ -57,6 +57,7 @@ class DataItem:
     is_network: bool = False  #: whether it is network storage, which is backed up despite its obstacle if it is named
     #: Identifies network storage on all nodes (module_utils/data/network.py); empty if its node is silent.
     remote: str = ""
+    is_deleted: bool = False  #: whether it is a volume whose directory was deleted
 
     def __str__(self) -> str:
         return f"{self.data} on {self.node.hostname}"
@@ -218,7 +219,9 @@ class SwarmData:
         for volume in facts.volumes:
             data = LocalData("volume", volume.name)
             item = self._item(node, data, volume.obstacle, volume.path)
-            item = dataclasses.replace(item, containers=volume.containers, lineage=lineages.get(data))
+            item = dataclasses.replace(
+                item, containers=volume.containers, lineage=lineages.get(data), is_deleted=volume.is_deleted
+            )
             yield self._with_remote(item)
         former = (data for data in lineages if self.mounts.naming(data, node) or data.source in self.named_paths)
         idle = (data for data in self._idle_paths if self.remote_of(node.id, data))

@@ -376,3 +376,12 @@ def test_an_image_is_exported_again_only_if_the_repository_has_lost_it(back_up, 
         pack.unlink()
     repository.restic("rebuild-index")
     assert store(second)[1] == 2
+
+
+@pytest.mark.parametrize(
+    ("new_name", "remedy"), [("gone", "restore_data=volume/db"), ("quorate-swarm-awaiting-data", "awaits its data")]
+)
+def test_a_volume_without_its_directory_needs_a_restore(back_up, node, new_name, remedy):
+    content = node.volume("db")
+    content.rename(content.with_name(new_name))
+    assert remedy in back_up(group("db"))["msg"]

@@ -9,8 +9,10 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import why_unfit
+from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts as mount_table
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.mount_survey import bare_parents
-from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import AnonymousMount
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import AnonymousMount, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.empty_backups import empty_backup_notes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import LedgerComparison
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_needs import needs_of
@@ -21,6 +23,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selecti
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, copy_of, data_play, mount, point_of, swarm_of
 
 STORE = "/var/lib/registry"
+OWN_DIRECTORY = "REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY=/data/images"
+CACHE = "REGISTRY_PROXY_REMOTEURL=https://registry.example.com"
 PUSHED = ImageOrigin("127.0.0.1:5000/shop:1", ["sha256:1"], "registry", is_registry_on_node=True, provider="registry")
 
 
@@ -60,6 +64,10 @@ def night(*apps, facts=None, empty=(), accepted=(), origins=None):
         ({"Mounts": [mount("/srv/images", "/elsewhere")]}, "returns", False),
         ({"Env": ["REGISTRY_STORAGE=s3"]}, "returns", True),
         ({"Configs": [{"File": {"Name": "/etc/docker/registry/config.yml"}}]}, "returns", True),
+        ({"Image": "acme/s3-registry"}, "returns", True),
+        ({"Env": [CACHE]}, "returns", False),
+        ({"Env": [OWN_DIRECTORY], "Mounts": [mount("/srv/auth", "/auth")]}, "will not return", False),
+        ({"Env": [OWN_DIRECTORY], "Mounts": [mount("images", "/data")]}, "returns", False),
         ({"Image": "nginx"}, "returns", True),
     ],
 )
@@ -75,7 +83,20 @@ def test_a_volume_for_certificates_does_not_save_the_images():
     facts = {"anonymous_mounts": [AnonymousMount("id-registry", "a" * 64, STORE, 7)]}
     services = night(app("registry", mount("certs", "/certs")), app("shop"), facts=facts, origins={"shop": PUSHED})[0]
     assert services["shop"].outcome == "will not return"
-    assert services["registry"].outcome == "returns"
+    assert services["registry"].outcome == "will not return"
+
+
+@pytest.mark.parametrize(
+    ("environment", "has_content", "subjects"),
+    [([], True, [STORE]), ([], False, []), ([CACHE], True, []), ([OWN_DIRECTORY], False, ["/data/images"])],
+)
+def test_a_registry_without_a_volume_has_a_gap_of_its_own(environment, has_content, subjects):
+    registry = app("registry", image="registry:2")
+    registry.service["Spec"]["TaskTemplate"]["ContainerSpec"]["Env"] = environment
+    facts = {"anonymous_mounts": [AnonymousMount("id-registry", "a" * 64, STORE, 7)] if has_content else []}
+    for accepted, expected in (([], subjects), (["recovery_gap:registry"], [])):
+        services = night(registry, app("shop", "shop"), facts=facts, accepted=accepted)[0]
+        assert [gap.subject for gap in services["registry"].alarms] == expected
 
 
 @pytest.mark.parametrize(
@@ -131,3 +152,35 @@ def test_a_running_service_without_files_gets_a_warning_and_no_gap(service, acce
     services, notes = night(service, empty=["rows"], accepted=accepted)
     assert ("volume rows at /data has no files" in str(notes)) == is_warned
     assert not services["db"].gaps
+
+
+def test_a_script_does_not_hide_an_empty_copy_beside_an_anonymous_database():
+    database = app("db", mount("rows", "/var/lib/postgres/data"), mount("/srv/init.sql", "/init.sql"))
+    facts = {"anonymous_mounts": [AnonymousMount("id-db", "a" * 64, "/var/lib/postgresql/data", 7, True)]}
+    (note,) = night(database, facts=facts, empty=["rows"])[1]
+    assert "anonymous volume at /var/lib/postgresql/data" in note
+    assert not night(database, facts=facts)[1]
+
+
+@pytest.mark.parametrize(
+    ("file", "outcome"), [("disk/film", "returns"), ("db/rows", "returns"), ("index.html", "will not return")]
+)
+def test_a_directory_above_a_mount_point_needs_a_copy_of_its_own_files(tmp_path, monkeypatch, file, outcome):
+    for name in ("disk/song", file):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text("content")
+    monkeypatch.setattr(mount_table, "mount_points", lambda: {tmp_path / "disk": "ext4"})
+    read_only = {str(tmp_path): why_unfit(str(tmp_path))}
+    facts = {"read_only_paths": read_only, "bare_parents": bare_parents(read_only, [f"{tmp_path}/db"])}
+    site = night(app("site", mount(str(tmp_path), ReadOnly=True)), app("db", f"{tmp_path}/db"), facts=facts)[0]["site"]
+    assert site.outcome == outcome
+    assert (f"host path {tmp_path}" in site.dependencies) == (outcome == "returns")
+
+
+def test_a_deleted_volume_is_left_out_unless_it_is_mounted_or_named():
+    volumes = [VolumeInfo(name, is_deleted=True) for name in ("rows", "named", "old")]
+    play = data_play(app("db", "rows"), volumes={"w1": volumes}, swarm_data_select=["all", "volume/named"])
+    selection = DataSelection(swarm_of(play), play.shared)
+    assert {item.data.source for item in selection.wanted} == {"rows", "named"}
+    (note,) = selection.notes
+    assert "'docker volume rm old'" in note

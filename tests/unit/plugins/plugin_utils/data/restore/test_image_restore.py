@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo, Revision
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import Reported, Statistics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import MovedTags
@@ -126,6 +126,25 @@ def test_plan_and_report_name_a_service_that_has_changed_since_its_copy(change, 
     plan = restore_data.plan(data_play(web, task_results=results, restore_data=["service/web"]))
     for lines in (plan.description, plan.reminders):
         assert [words in line for line in lines if "has changed since" in line] == [True] * bool(words)
+
+
+@pytest.mark.parametrize("is_of_older_release", [False, True])
+def test_sorted_mounts_and_new_ids_are_no_change(is_of_older_release):
+    web = app("web", "pages", {"Type": "tmpfs", "Target": "/tmp"})
+    container = web.service["Spec"]["TaskTemplate"]["ContainerSpec"]
+    container["Secrets"] = [{"SecretID": "old", "SecretName": "key"}]
+    container["Configs"] = [{"ConfigID": "old", "ConfigName": "site"}]
+    revision = swarm_of(data_play(web)).services["web"].facts.revision
+    if is_of_older_release:
+        revision = Revision(revision.spec, revision.secrets)
+    point = dataclasses.replace(point_of(PAGES), revisions={"web": revision})
+    container["Mounts"].reverse()
+    container["Secrets"][0]["SecretID"] = "new"
+    container["Configs"][0]["ConfigID"] = "new"
+    container["DNSConfig"] = {}
+    results = {"point": {"m1": encode(ChosenPoint(point, []))}, "staged": {}}
+    plan = restore_data.plan(data_play(web, task_results=results, restore_data=["service/web"]))
+    assert plan.steps and "has changed since" not in str(plan.description)
 
 
 @pytest.mark.parametrize(("running", "is_named"), [("sha256:1", False), ("sha256:2", True)])

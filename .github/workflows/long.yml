@@ -24,6 +24,7 @@ jobs:
           - integration
           - data-backup
           - data-restore
+          - images
           - data-size
           - data-move
           - profiles

@@ -357,6 +357,10 @@ data:
     images: {description: The images of this engine., type: list, elements: dict}
     keeps_digests: {description: Whether a saved image keeps its registry digest., type: bool}
     services: {description: "On a manager, the image, backup labels, replicas and tasks of each service.", type: list, elements: dict}
+    bare_parents:
+      description: The read-only paths that have no files of their own, each with the data paths inside it.
+      type: dict
+      version_added: 1.4.0
     lineages: {description: Which backed-up data each volume and path holds., type: list, elements: dict}
     links: {description: The real path of each source of a bind mount that has a symbolic link in it., type: dict}
     remotes: {description: An identifier of the storage behind each network volume and network mount point., type: dict}

@@ -215,8 +215,8 @@ class DataPlan:
         waiting = sorted({name for undecided in found.undecided for name in undecided.services})
         if waiting:
             problems.append(
-                f"{', '.join(waiting)} will not start on that content, unless it runs already, only reads it, or is a "
-                "global service that the swarm already has."
+                f"The data of {', '.join(waiting)} is not restored, because other content is in its place. A service waits "
+                "for your choice, unless it runs already, only reads the data, or is global."
             )
         problems += ContentChoice(play).offers(found.undecided, operation, self.cluster_id, is_done=True)
         if failed := [name for name in names if name not in waiting]:

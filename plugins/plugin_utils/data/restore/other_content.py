@@ -79,9 +79,10 @@ class ContentChoice:
         if not undecided:
             return []
         entries = list(dict.fromkeys(found.data.selector for found in undecided))
+        now = " now" if is_done else ""  # the summary would not repeat the very lines of the plan
         lines = [
-            f"To take the backup and set the content aside, {self._command(_TAKE, entries, operation, is_done)}",
-            f"To keep the content and go without the backup, {self._command(_KEEP, entries, operation, is_done)}",
+            f"To take the backup{now} and set the content aside, {self._command(_TAKE, entries, operation)}",
+            f"To keep the content{now} and go without the backup, {self._command(_KEEP, entries, operation)}",
         ]
         lines.append(
             "Keep the content if it is your own newer data, such as a disk or files that you have carried over."
@@ -99,15 +100,16 @@ class ContentChoice:
                 )
         return lines
 
-    def _command(self, variable: str, entries: t.Iterable[str], operation: str, is_done: bool) -> str:
+    def _command(self, variable: str, entries: t.Iterable[str], operation: str) -> str:
         entries = [*(selector.text for selector in self._selectors[variable]), *entries]
         if all(re.fullmatch(r"[\w./-]+", entry) for entry in entries):
             settings = [f"{variable}={','.join(entries)}"]
         else:
             settings = [json.dumps({variable: entries})]
-        if is_done and self._play.options.get("replace_state"):  # this run replaces it
+        is_confirmed = self._play.options.get("confirmed")
+        if is_confirmed and not self._play.check and self._play.options.get("replace_state"):  # this run replaces it
             settings.append(f"{operation}_replace_state=false")
-        if not self._play.options.get("confirmed"):
+        if not is_confirmed:
             settings.append(f"{operation}_confirmed=true")
         options = " ".join(f"-e {shlex.quote(setting)}" for setting in settings)
         return f"run: {self._play.command} {options}" if self._play.command else f"repeat your command with: {options}"

@@ -56,8 +56,8 @@ def test_a_rerun_brings_deployed_services_to_their_data(lab_factory, playbook, t
         swarm_recovery_point="latest", restore_move_address="true", restore_lost_managers="m1", restore_confirmed="true"
     )
 
-    def restore(**options):
-        return playbook(lab, "restore", repository.variables(), request, timeout=1000, **options)
+    def restore(*choices, **options):
+        return playbook(lab, "restore", repository.variables(), [*request, *choices], timeout=1000, **options)
 
     with wrapped(programs_of(w1), "restic", '[ "$1" != restore ] || exit 1'):
         failed = restore(check_rc=False)
@@ -85,7 +85,7 @@ def test_a_rerun_brings_deployed_services_to_their_data(lab_factory, playbook, t
     assert not container_of(w1, "guarded")
 
     with wrapped(programs_of(w1), "restic", '[ "$1" != restore ] || echo >> /run/downloads'):
-        report = restore().stdout
+        report = restore(*typed(swarm_data_keep_content="volume/waived")).stdout
     assert w1.run("wc -l < /run/downloads").stdout.strip() == "3"
     for name in ("guarded", "bound", "strayed"):
         w1.docker("exec", "--workdir=/data", container_of(w1, name), "md5sum", "-c", "sum")

@@ -69,7 +69,14 @@ class Engine:
         return []
 
     def call(self, method, path, **dummy):
+        if path.startswith("/containers/"):
+            return self._details(path.split("/")[2])
         return {"/volumes": self._volumes, "/images/json": self._images, "/networks": list}[path]()
+
+    def _details(self, container_id):
+        tasks = (task for history in self._orchestrator.tasks.values() for task in history)
+        port = next(task.service.port for task in tasks if f"container-{task.id}" == container_id)
+        return {"HostConfig": {"PortBindings": {"80/tcp": [{"HostPort": str(port)}]} if port else {}}}
 
     def _volumes(self):
         volumes = [
@@ -112,7 +119,8 @@ def _reading(disk):
         return [each.facts() for source, each in disk.items() if each.lineage or source in volumes or source in paths]
 
     lineages = [each.lineage for each in disk.values() if each.lineage]
-    files = SimpleNamespace(path=SimpleNamespace(exists=disk.__contains__, realpath=str, normpath=str))
+    paths = SimpleNamespace(exists=disk.__contains__, lexists=lambda content: content.parent.name in disk, normpath=str)
+    files = SimpleNamespace(path=paths)
     records = mock.patch.multiple(survey, read_lineages=lambda root: lineages, holder=lambda: None, os=files)
     with records, mock.patch.object(read_storage, "read_copies", read_copies):
         yield

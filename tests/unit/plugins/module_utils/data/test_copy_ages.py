@@ -6,13 +6,12 @@
 from __future__ import annotations
 
 import os
-import types
 
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.copy_ages import read_copies
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import write_lineage
-from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import Location
+from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import Location, Volumes
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 
 CREATED = 1_700_000_000
@@ -32,7 +31,7 @@ def read(root, content):
 
 
 def record(root, content, **options):
-    write_lineage(types.SimpleNamespace(root=root), Location(LocalData("volume", "db"), content), "one", **options)
+    write_lineage(Volumes(None, root), Location(LocalData("volume", "db"), content), "one", **options)
 
 
 def test_a_copied_file_does_not_make_a_volume_older(tmp_path, content):

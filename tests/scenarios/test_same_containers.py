@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection
 from pathlib import Path
 
 import pytest
@@ -87,7 +87,7 @@ def deploy_and_record(manager: Host, home: Host) -> Record:
     return before
 
 
-def assert_same(before: Record, manager: Host, may_differ: Mapping[str, str] = MAY_DIFFER) -> None:
+def assert_same(before: Record, manager: Host, may_differ: Collection[str] = tuple(MAY_DIFFER)) -> None:
     wait_for_tasks(manager)  # no playbook waits for a job
     after = record(manager)
     differences = []

@@ -38,7 +38,7 @@ class HostRoutes:
         places: dict[str, list[tuple[str, RestoreTarget]]] = collections.defaultdict(list)
         for target in self._targets:
             named = bound_path(target.copy.options) if target.copy.kind == "volume" else target.source
-            places[target.host] += [(path, target) for path in {named, target.copy.path}]
+            places[target.host] += [(path, target) for path in sorted({named, target.copy.path})]
         self._places = {host: PathIndex(own) for host, own in places.items()}
 
     def without_merging_links(self) -> list[RestoreTarget]:
@@ -49,7 +49,7 @@ class HostRoutes:
         unsafe: dict[tuple[str, bool], set[Path]] = collections.defaultdict(set)
         for target in self._targets:
             if self._may_merge(target):
-                for is_optional in {True, target.is_optional}:
+                for is_optional in sorted({True, target.is_optional}):
                     unsafe[target.host, is_optional].update(links_of(target.copy.route))
         targets = []
         for target in self._targets:

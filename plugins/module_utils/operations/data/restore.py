@@ -111,7 +111,7 @@ class _DataRestore:
         unrecorded = self._unrecorded()
         with self._steps.step("check"):
             self._check_optional()
-            self._check()
+            self._check(unrecorded)
         replaced = {staging for staging in self._stagings if self._has_previous_data(staging)}
         unregistered = self._unregistered()
         is_moving = state in ("restored", "moved") and not self._host.check
@@ -251,7 +251,7 @@ class _DataRestore:
             for download in optional:
                 self._fail(download, error)
 
-    def _check(self) -> None:
+    def _check(self, unrecorded: t.Iterable[RestoreDestination]) -> None:
         """Report all obstacles before anything is changed. With keep_going, an obstacle to one item fails only that item."""
         missing = self._missing
         staged = [download for download in missing if download not in self._overwrites]
@@ -264,7 +264,7 @@ class _DataRestore:
         unreserved = [staging for staging in self._exclusive if self._replaces or staging not in self._choice.reserved]
         obstacles.add(*self._checks.in_use(unreserved))
         if not self._replaces:
-            adopted = (destination.download for destination in self._unrecorded())
+            adopted = (destination.download for destination in unrecorded)
             coming = (*self._wanted, *self._postponed, *self._choice.problems, *adopted)
             obstacles.add(*self._routes.obstacles([download for download in coming if not download.is_optional]))
         for download in missing:

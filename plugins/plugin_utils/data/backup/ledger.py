@@ -119,7 +119,7 @@ class LedgerComparison:
         self._ledger = ledger
         self._known = {entry.lineage: entry for entry in ledger.data}
         self._other_content = [item for item in self._swarm.items if self._awaits_choice(item)]
-        self.undecided = {item.key for item in self._other_content if not self._is_item_named(item, give_up)}
+        self.undecided = {item.key for item in self._other_content if not self.is_item_named(item, give_up)}
         self._holders = self._find_holders()
         inherited = {item.key: lineage for lineage, item in self._holders.items()}
         self.lineages = {
@@ -163,7 +163,8 @@ class LedgerComparison:
         facts = self._swarm.facts.get(item.node.id)
         return bool(facts and facts.storage and facts.storage.is_undecided(item.data))
 
-    def _is_item_named(self, item: DataItem, selectors: t.Iterable[Selector]) -> bool:
+    def is_item_named(self, item: DataItem, selectors: t.Iterable[Selector]) -> bool:
+        """Whether any selector names an item, or a service that mounts it."""
         names = [name for use in item.uses for name in self._swarm.services[use.service].names]
         return any(selector.names_data(item.data) or selector.selects_service(names) for selector in selectors)
 

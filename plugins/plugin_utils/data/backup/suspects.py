@@ -41,7 +41,7 @@ class Suspects:
         self._services = selection.swarm.services
         self._before = before
         self._lost = {(gap.service.name, gap.mount["Source"], slot) for gap in comparison.lost for slot in gap.slots}
-        self._undecided = comparison.undecided
+        self._comparison = comparison
         self._items = {item.key: item for item in selection.wanted}
         self._planned_dumps: set[Key] = set()
         for node_id, groups in selection.groups.items():
@@ -56,8 +56,7 @@ class Suspects:
         for copy in point.copies:
             item = self._items[copy.node_id, copy.data]
             baseline = self._before.of(copy.lineage)
-            names = [name for use in copy.uses for name in self._services[use.service].names]
-            if any(selector.names_data(copy.data) or selector.selects_service(names) for selector in give_up):
+            if self._comparison.is_item_named(item, give_up):
                 given_up.add(copy.lineage)
             doubt = self._doubt(point, copy, item)
             if not doubt and copy.lineage not in given_up and self._has_crashed(copy, item, baseline):
@@ -69,7 +68,7 @@ class Suspects:
 
     def _doubt(self, point: Point, copy: Copy, item: DataItem) -> Doubt | None:
         has_wrong_task = any(use.slots for use in item.uses) and not any(use.slots for use in copy.uses)
-        if has_wrong_task or item.key in self._undecided:
+        if has_wrong_task or item.key in self._comparison.undecided:
             return SUBSTITUTE
         if any(self._replaces_lost_data(point, copy, use) for use in copy.uses):
             return SUBSTITUTE

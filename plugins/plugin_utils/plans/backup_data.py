@@ -151,7 +151,7 @@ def _opened_points(play: Play) -> list[NewPoint]:
     """Those of the planned points whose repository is open."""
     planned = play.required("plan", BackupDataPlan)
     opened = play.outcomes("opened", object)
-    points = (point for point in _new_points(play, planned.run, planned.decided_at) if not point.is_empty)
+    points = _new_points(play, planned.run, planned.decided_at)
     return [point for point in points if point.manager in planned.managers and opened[point.manager].succeeded]
 
 
@@ -173,7 +173,7 @@ def plan(play: Play) -> BackupDataPlan:
             raise refusal
         problems = "; ".join(swarm.problem for swarm in swarms_of(play.infos)) or describe_states(play.infos)
         raise Refused("back up data", f"no swarm can be used ({problems})", "Run quorate.swarm.health")
-    if all(point.is_empty for point in points):
+    if all(point.selects_nothing for point in points):
         remedy = f"Add the label {BACKUP}=true to services, or set swarm_data_select, as in -e swarm_data_select=all"
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
         labels = [note for point in points for note in label_notes(point.selection.swarm)]
@@ -181,8 +181,6 @@ def plan(play: Play) -> BackupDataPlan:
         raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
     decided = BackupDataPlan(managers={}, directory=point_directory(play.shared.swarm_backup_directory), run=run)
     for point in points:
-        if point.is_empty:
-            continue
         decided.managers[point.manager] = point.cluster_id
         decided.searches.update(point.selection.searches)
         if play.check:
@@ -311,9 +309,10 @@ def report(play: Play) -> BackupDataReport:
     stats = []
     copies = []
     for point in points:
-        if point.is_empty:
-            line = f"swarm {point.cluster_id}: no data is selected"
-            (summary.failures if point.shared.swarm_require_readiness else summary.lines).append(line)
+        cause = play.outcome("opened", object, point.manager).cause
+        # A swarm that is not set up for data backups may have no repository.
+        if cause and point.selects_nothing and not point.shared.swarm_require_readiness:
+            summary.lines.append(warning(f"swarm {point.cluster_id} selects no data, and is not backed up: {cause}"))
         else:
             stats.append(_report_point(play, point, summary))
             copied = play.outcome("copied", CopiedPoints, point.manager)
@@ -378,6 +377,8 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         summary.lines.append(detail(f"{subject}: {_name(point)}: {_amounts(size, results)}"))
         summary.lines += copy_lines(point, lambda copy: copy.source in new.results[copy.node_id].unpaused)
         summary.lines += _image_lines(point)
+        if point.is_complete and not point.copies:
+            summary.lines.append(f"{subject}: the recovery point has the swarm state, but no volume or bind mount")
     opened = _opened_repository(play, new)
     if play.check:
         summary.lines += image_plan_lines(new)

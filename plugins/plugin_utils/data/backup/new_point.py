@@ -96,8 +96,10 @@ class NewPoint:
         return self._play.options_for(BackupDataOptions).kept_copy_days
 
     @property
-    def is_empty(self) -> bool:
-        """Whether nothing is selected, not even data that is missing."""
+    def selects_nothing(self) -> bool:
+        """Whether no setting or label selects anything. `all` is a selection even in a swarm without data."""
+        if any(map(self.selection.matches, self.selection.selectors)):
+            return False
         failures = self.selection.failures or self.selection.doubtful_nodes or self.images.failures or self._conflicts
         may_find_data = self._swarm.host_paths and not self._swarm.has_searched
         has_work = self.selection.optional or any(map(self._has_required_work, self._swarm.facts))

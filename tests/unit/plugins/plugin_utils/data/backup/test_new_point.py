@@ -88,7 +88,7 @@ def test_an_image_that_is_saved_by_default_neither_fails_a_point_nor_counts_as_a
     task_results = {"archived": {"m1": ARCHIVE}, "fetched": {"m1": {"checksum": "abc"}}, "saved": {"w1": result}}
     play = data_play(app("web"), images={"w1": [ImageInfo("sha256:1", [], ["id-web"])]}, task_results=task_results)
     new = NewPoint(play, swarm_of(play).swarm, CREATED)
-    assert new.is_empty and new.manifest().is_complete
+    assert new.selects_nothing and new.manifest().is_complete
     assert new.image_notes() == ["The image of web was not saved from w1. no restic"]
 
 

@@ -36,7 +36,7 @@ def operation(file: Path, *, with_check: bool) -> str:
     inspect = {"quorate.swarm.swarm_info": {"gather": gather}, "register": "__rebalance_info"}
     check = {
         "ansible.builtin.include_role": {"name": "quorate.swarm.swarm", "tasks_from": "applications/after.yml"},
-        "vars": {"swarm_operation": "rebalance", "swarm_first_info": "__rebalance_info"},
+        "vars": {"__swarm_operation": "rebalance", "__swarm_first_info": "__rebalance_info"},
     }
     tasks = [inspect, check] if with_check else [inspect]
     file.write_text(json.dumps([{"hosts": "swarm_managers:swarm_workers", "gather_facts": False, "tasks": tasks}]))

@@ -388,12 +388,13 @@ class Run:
         variables = self._scoped(host, scope)
         if "loop" not in task:
             return self._until(task, name, args, variables, host)
-        variable = task.get("loop_control", {}).get("loop_var", "item")
+        variable = task["loop_control"]["loop_var"]
         results = []
         for item in self.template(task["loop"], variables) or []:
             inner = self._scoped(host, scope, **{variable: item})
             if self.holds(task.get("when", True), inner):
-                results.append({**self._until(task, name, args, inner, host), variable: item})
+                result = self._until(task, name, args, inner, host)
+                results.append({**result, variable: item, "ansible_loop_var": variable})
         bad = next((result for result in results if result.get("failed")), {})
         return {
             "results": results,

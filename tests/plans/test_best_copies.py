@@ -55,7 +55,7 @@ def verify(site, options, monkeypatch, results):
         by_id = {each["id"]: results.get(each["files"].get("content")) for each in stored}
         found = [by_id[call.options["snapshots"][each["snapshots"][0]]["snapshot"]] for each in call.options["trials"]]
         result = DataVerifyResult(not any(found), [TrialResult(each or "checked", each or "") for each in found], [])
-        return {**encode(result), "ansible_loop_var": "__verify_backup_swarm"}  # the interpreter does not add it
+        return encode(result)
 
     monkeypatch.setattr(evidence, "create_temporary_directory", lambda: tempfile.mkdtemp(dir=site.world.folder))
     monkeypatch.setitem(simulated_modules.MODULES, "swarm_data_verify", trials)

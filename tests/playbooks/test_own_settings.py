@@ -42,6 +42,15 @@ def test_another_role_of_the_play_does_not_set_our_options(site):
     assert kept_archives(site, roles=["wrapper"], tasks=[role_task("include_role", "backup")]) == ["1", "14"]
 
 
+def test_a_setting_can_refer_to_the_users_loop_item_and_variables(site):
+    site.world.add_swarm(RED, ["m1"])
+    copies = [str(site.controller / "{{ item.name }}-{{ swarm_copy_plan }}")]
+    task = role_task("include_role", "backup", loop=[{"name": "nas"}], vars={"swarm_copies": copies})
+    run = site.play(write_play(site, "m1", tasks=[task], vars={"swarm_copy_plan": "daily"}))
+    assert run.status == 0, run.output
+    assert [archive.parent.name for archive in site.controller.glob("*/swarm_*.tar.gz")] == ["nas-daily"]
+
+
 def test_an_empty_backup_keep_deletes_nothing(site):
     assert kept_archives(site, {"backup_keep": None}, roles=["quorate.swarm.backup"]) == ["None"]
 

@@ -110,7 +110,7 @@ class ModuleAction(ActionBase):
         """In our roles, replace the module's options in a message by the variables that the user sets."""
         role = ansible_internals.collection_role(self._task)
         if role == SHARED_ROLE:
-            role = self._templar.template(task_vars.get("swarm_operation", SHARED_ROLE))
+            role = self._templar.template(task_vars.get("__swarm_operation", SHARED_ROLE))
         paths = [argument for argument in self._task.args.values() if isinstance(argument, str) and "/" in argument]
         return with_variable_names(message, role, paths) if role else message
 

@@ -27,4 +27,4 @@ def answers(name: str, variables: t.Iterable[t.Mapping[str, t.Any]], delegates: 
     results = (
         result for known in variables for result in known.get(f"__swarm_{name}_delegated", {}).get("results", ())
     )
-    return {result["swarm_delegate"]: result for result in results if result["swarm_delegate"] in delegates}
+    return {result["__swarm_delegate"]: result for result in results if result["__swarm_delegate"] in delegates}

@@ -135,7 +135,7 @@ add_application_check(PLANNER, expected_applications, required=["__backup_info",
 
 @PLANNER.phase(
     required=["__backup_info", "__backup_handed_over", "__backup_made"],
-    optional=["swarm_copies_taken", "swarm_copies_made", "__swarm_applications"],
+    optional=["__swarm_copies_taken", "__swarm_copies_made", "__swarm_applications"],
 )
 def report(play: Play) -> BackupReport:
     """Report the backup and the copies of each swarm, and the hosts to which a retry can be limited."""

@@ -29,7 +29,7 @@ def choose(play: Play) -> RecreationPlan:
     return plan(play)
 
 
-@PLANNER.phase(required=["__swarm_plan", "__swarm_found"], optional=["__swarm_archive_taken", "swarm_archive_here"])
+@PLANNER.phase(required=["__swarm_plan", "__swarm_found"], optional=["__swarm_archive_taken", "__swarm_archive_here"])
 def ask(play: Play) -> Preview:
     """List what will be created, and ask for confirmation."""
     outcome = recreation.dry_run(play)

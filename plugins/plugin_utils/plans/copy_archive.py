@@ -51,7 +51,7 @@ def plan(play: Play) -> CopyPlan:
     return CopyPlan(lines=lines, steps=archives, copies=copies)
 
 
-@PLANNER.phase(required=["__copy_archive_info", "swarm_copies_taken", "swarm_copies_made"])
+@PLANNER.phase(required=["__copy_archive_info", "__swarm_copies_taken", "__swarm_copies_made"])
 def report(play: Play) -> CopyReport:
     """Report the outcome of each copy."""
     return _report(play, _archives(play.outcomes("info", BackupInfo), play.shared.swarm_backup_directory))
@@ -65,7 +65,7 @@ def delegated_plan(play: Play) -> CopyPlan:
     return CopyPlan(copies=copy_plan(play))
 
 
-@PLANNER.phase(required=["swarm_copies_taken", "swarm_copies_made"], scope=Scope.DELEGATING_HOST)
+@PLANNER.phase(required=["__swarm_copies_taken", "__swarm_copies_made"], scope=Scope.DELEGATING_HOST)
 def delegated_report(play: Play) -> CopyReport:
     """Report for the entry point `copies`."""
     result = _report(play, dict.fromkeys(play.hosts, play.options_for(CopyArchiveOptions).archive))

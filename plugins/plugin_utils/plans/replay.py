@@ -126,7 +126,7 @@ def _replayed_services(point: Point, options: ReplayOptions) -> set[str]:
 
 @PLANNER.phase(
     required=["__swarm_plan", "__swarm_found"],
-    optional=["__swarm_archive_taken", "swarm_archive_here", "__swarm_data_checked"],
+    optional=["__swarm_archive_taken", "__swarm_archive_here", "__swarm_data_checked"],
 )
 def ask(play: Play) -> Preview:
     """List what will be restored, created, changed and left out, and ask for confirmation."""

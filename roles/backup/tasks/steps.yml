@@ -20,13 +20,14 @@
 
 - name: Transfer the leadership before backing up a leader
   quorate.swarm.swarm_node:
-    node: "{{ item.node }}"
+    node: "{{ __backup_handover.node }}"
     step_down: true
-    shared_volumes: "{{ item.shared }}"
+    shared_volumes: "{{ __backup_handover.shared }}"
   loop: "{{ __backup_plan.handovers }}"
   loop_control:
-    label: "{{ item.host }}"
-  delegate_to: "{{ item.peer | default(inventory_hostname) }}"
+    loop_var: __backup_handover
+    label: "{{ __backup_handover.host }}"
+  delegate_to: "{{ __backup_handover.peer | default(inventory_hostname) }}"
   register: __backup_handed_over
   run_once: true
   ignore_unreachable: true
@@ -62,10 +63,10 @@
     tasks_from: copy
     rolespec_validate: false
   vars:
-    swarm_copied: "{{ __backup_made.archive }}"
+    __swarm_copied: "{{ __backup_made.archive }}"
     __swarm_copied_checksum: "{{ __backup_made.checksum | default('') }}"
     __swarm_copied_sheet: "{{ __backup_sheets.steps[inventory_hostname] | default({}) }}"
-    swarm_copy_plan: "{{ __backup_plan.copies }}"
+    __swarm_copy_plan: "{{ __backup_plan.copies }}"
   when:
     - __backup_plan.copies | length > 0
     - __backup_made.archive is defined
@@ -76,8 +77,8 @@
     name: quorate.swarm.swarm
     tasks_from: applications/check.yml
   vars:
-    swarm_operation: backup
-    swarm_first_info: __backup_info
+    __swarm_operation: backup
+    __swarm_first_info: __backup_info
   when: "'cold' in __backup_plan.methods.values()"
 
 - name: Report the result for each swarm
@@ -92,7 +93,7 @@
     name: quorate.swarm.swarm
     tasks_from: metrics
   vars:
-    swarm_metrics_files: "{{ backup_result.metrics }}"
+    __swarm_metrics_files: "{{ backup_result.metrics }}"
   when: backup_result.metrics | length > 0
   run_once: true
 

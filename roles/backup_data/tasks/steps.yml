@@ -111,8 +111,8 @@
     name: quorate.swarm.swarm
     tasks_from: applications/check.yml
   vars:
-    swarm_operation: backup_data
-    swarm_first_info: __backup_data_info
+    __swarm_operation: backup_data
+    __swarm_first_info: __backup_data_info
 
 - name: Bring the copies of the repository up to date
   quorate.swarm.swarm_recovery_point:
@@ -144,7 +144,7 @@
     name: quorate.swarm.swarm
     tasks_from: metrics
   vars:
-    swarm_metrics_files: "{{ __backup_data_report.metrics }}"
+    __swarm_metrics_files: "{{ __backup_data_report.metrics }}"
   when: __backup_data_report.metrics | length > 0
   run_once: true
 

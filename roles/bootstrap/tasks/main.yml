@@ -52,9 +52,9 @@
         name: quorate.swarm.swarm
         tasks_from: join.yml
       vars:
-        swarm_role: manager
-        swarm_joining: "{{ __bootstrap_plan.joining.manager }}"
-        swarm_through: &through
+        __swarm_role: manager
+        __swarm_joining: "{{ __bootstrap_plan.joining.manager }}"
+        __swarm_through: &through
           host: "{{ __bootstrap_plan.first.host }}"
           address: "{{ __bootstrap_plan.first.address }}"
           cluster_id: "{{ __bootstrap_created.cluster_id }}"
@@ -63,9 +63,9 @@
     - name: Join the workers
       ansible.builtin.include_role: *join
       vars:
-        swarm_role: worker
-        swarm_joining: "{{ __bootstrap_plan.joining.worker }}"
-        swarm_through: *through
+        __swarm_role: worker
+        __swarm_joining: "{{ __bootstrap_plan.joining.worker }}"
+        __swarm_through: *through
       when: inventory_hostname in __bootstrap_plan.joining.worker
 
     - name: Set node roles, labels and availability
@@ -73,13 +73,13 @@
         name: quorate.swarm.swarm
         tasks_from: finish.yml
       vars:
-        swarm_operation: bootstrap
-        swarm_hosts: "{{ ansible_play_hosts_all }}"
+        __swarm_operation: bootstrap
+        __swarm_finished_hosts: "{{ ansible_play_hosts_all }}"
 
 - name: Check the applications
   ansible.builtin.include_role:
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: bootstrap
-    swarm_first_info: __bootstrap_info
+    __swarm_operation: bootstrap
+    __swarm_first_info: __bootstrap_info

@@ -7,8 +7,8 @@
     name: quorate.swarm.swarm
     tasks_from: create
   vars:
-    swarm_operation: bring_back
-    swarm_creation:
+    __swarm_operation: bring_back
+    __swarm_creation:
       objects: "{{ lookup('quorate.swarm.setting', 'bring_back') }}"
       allow_other_swarm: "{{ lookup('quorate.swarm.setting', 'bring_back_allow_other_swarm') }}"
 
@@ -17,5 +17,5 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: bring_back
-    swarm_first_info: __swarm_info
+    __swarm_operation: bring_back
+    __swarm_first_info: __swarm_info

@@ -26,7 +26,7 @@
         name: quorate.swarm.swarm
         tasks_from: applications/look.yml
       vars:
-        swarm_first_info: __swarm_info
+        __swarm_first_info: __swarm_info
 
     - name: Decide which tasks move
       quorate.swarm.swarm_plan:
@@ -49,8 +49,8 @@
     name: quorate.swarm.swarm
     tasks_from: applications/check.yml
   vars:
-    swarm_operation: bring_nodes_back
-    swarm_first_info: __swarm_info
+    __swarm_operation: bring_nodes_back
+    __swarm_first_info: __swarm_info
 
 - name: Report the swarm's status
   quorate.swarm.swarm_plan:

@@ -17,9 +17,9 @@
     tasks_from: copy
     rolespec_validate: false
   vars:
-    swarm_copied: "{{ lookup('quorate.swarm.setting', 'copy_archive_archive') }}"
+    __swarm_copied: "{{ lookup('quorate.swarm.setting', 'copy_archive_archive') }}"
     __swarm_copied_checksum: "{{ lookup('quorate.swarm.setting', 'copy_archive_checksum') }}"
-    swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
+    __swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
 
 - name: Report the result of each copy
   quorate.swarm.swarm_plan:

@@ -22,8 +22,8 @@
     tasks_from: copy
     rolespec_validate: false
   vars:
-    swarm_copied: "{{ __copy_archive_plan.steps[inventory_hostname] }}"
-    swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
+    __swarm_copied: "{{ __copy_archive_plan.steps[inventory_hostname] }}"
+    __swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
 
 - name: Report the result of each copy
   quorate.swarm.swarm_plan:

@@ -7,14 +7,15 @@
 
 - name: Check that other nodes can run every service
   quorate.swarm.swarm_node: &drain
-    node: "{{ item.id }}"
+    node: "{{ __drain_managers_node.id }}"
     availability: drain
     avoid: "{{ __drain_managers_targets | map(attribute='id') }}"
-    shared_volumes: "{{ __drain_managers_plan.shared[item.id] }}"
+    shared_volumes: "{{ __drain_managers_plan.shared[__drain_managers_node.id] }}"
     allow_stranded: "{{ lookup('quorate.swarm.setting', 'drain_managers_allow_stranded') }}"
   loop: "{{ __drain_managers_targets }}"
-  loop_control: &label
-    label: "{{ item.name }}"
+  loop_control: &each_node
+    loop_var: __drain_managers_node
+    label: "{{ __drain_managers_node.name }}"
   check_mode: true
   changed_when: false
   vars: &targets
@@ -23,7 +24,7 @@
 - name: Drain one manager at a time
   quorate.swarm.swarm_node: *drain
   loop: "{{ __drain_managers_targets }}"
-  loop_control: *label
+  loop_control: *each_node
   vars: *targets
 
 - name: Check the applications
@@ -31,5 +32,5 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: drain_managers
-    swarm_first_info: __drain_managers_info
+    __swarm_operation: drain_managers
+    __swarm_first_info: __drain_managers_info

@@ -4,4 +4,4 @@
     name: quorate.swarm.swarm
     tasks_from: forget
   vars:
-    swarm_archive_here: "{{ __fetch_archive_here | default({}) }}"
+    __swarm_archive_here: "{{ __fetch_archive_here | default({}) }}"

@@ -28,7 +28,7 @@
     name: quorate.swarm.swarm
     tasks_from: metrics.yml
   vars:
-    swarm_metrics_files: "{{ health_result.metrics }}"
+    __swarm_metrics_files: "{{ health_result.metrics }}"
   when: health_result.metrics | length > 0
   run_once: true
 

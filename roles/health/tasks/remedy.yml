@@ -48,8 +48,8 @@
     name: quorate.swarm.swarm
     tasks_from: applications/check.yml
   vars:
-    swarm_operation: health
-    swarm_first_info: __health_info
+    __swarm_operation: health
+    __swarm_first_info: __health_info
   when: __health_remedy.steps | length > 0
 
 - name: Check every swarm again

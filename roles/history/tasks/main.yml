@@ -27,13 +27,13 @@
         tasks_from: fetch
         rolespec_validate: false
       vars:
-        swarm_fetched: "{{ lookup('quorate.swarm.setting', 'history_compared_with') }}"
-        swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
+        __swarm_fetched: "{{ lookup('quorate.swarm.setting', 'history_compared_with') }}"
+        __swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
       when: lookup('quorate.swarm.setting', 'history_compared_with') | length > 0
 
     - name: Record the path of that archive
       ansible.builtin.set_fact:
-        __history_other: "{{ swarm_archive_here }}"
+        __history_other: "{{ __swarm_archive_here }}"
         __history_other_taken: "{{ __swarm_archive_taken }}"
       when: lookup('quorate.swarm.setting', 'history_compared_with') | length > 0
 
@@ -43,13 +43,13 @@
         tasks_from: fetch
         rolespec_validate: false
       vars:
-        swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
+        __swarm_fetched_for: "{{ __history_plan.swarms[inventory_hostname] }}"
       when: lookup('quorate.swarm.setting', 'swarm_archive') | length > 0
 
     - name: Read the history
       quorate.swarm.swarm_history:
         archive: >-
-          {{ swarm_archive_here.path if lookup('quorate.swarm.setting', 'swarm_archive') | length > 0 else omit }}
+          {{ __swarm_archive_here.path if lookup('quorate.swarm.setting', 'swarm_archive') | length > 0 else omit }}
         compared_with: >-
           {{ __history_other.path if lookup('quorate.swarm.setting', 'history_compared_with') | length > 0 else omit }}
         objects: "{{ lookup('quorate.swarm.setting', 'history_objects') }}"
@@ -72,7 +72,7 @@
         name: quorate.swarm.swarm
         tasks_from: forget
       vars:
-        swarm_archive_here: "{{ __history_other }}"
+        __swarm_archive_here: "{{ __history_other }}"
       when: __history_other is defined
 
 - name: Report the history

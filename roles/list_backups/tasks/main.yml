@@ -28,13 +28,14 @@
 
 - name: List the copies of archives
   quorate.swarm.swarm_archive_info:
-    place: "{{ item.entry.place }}"
+    place: "{{ __list_backups_query.entry.place }}"
     inspect: "{{ lookup('quorate.swarm.setting', 'list_backups_inspect') }}"
   loop: "{{ __list_backups_plan.queries[inventory_hostname] }}"
   loop_control:
-    label: "{{ item.label }}"
-  delegate_to: "{{ item.host | default(inventory_hostname) }}"
-  become: "{{ item.entry.become | default(omit) }}"
+    loop_var: __list_backups_query
+    label: "{{ __list_backups_query.label }}"
+  delegate_to: "{{ __list_backups_query.host | default(inventory_hostname) }}"
+  become: "{{ __list_backups_query.entry.become | default(omit) }}"
   register: __list_backups_copied
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise

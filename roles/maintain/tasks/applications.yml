@@ -5,9 +5,9 @@
     name: quorate.swarm.swarm
     tasks_from: applications/check.yml
   vars:
-    swarm_operation: maintain
-    swarm_first_info: __health_info
-    swarm_check_phases: [round_applications, round_applications_again]
+    __swarm_operation: maintain
+    __swarm_first_info: __health_info
+    __swarm_check_phases: [round_applications, round_applications_again]
 
 - name: Record the verdict for the node
   ansible.builtin.set_fact:

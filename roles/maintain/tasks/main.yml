@@ -152,12 +152,13 @@
 - name: Return those nodes to service if they are ready
   quorate.swarm.swarm_maintenance:
     state: ended
-    node: "{{ item.id }}"
+    node: "{{ __maintain_abandoned_node.id }}"
     run: "{{ __maintain_plan.run }}"
     wait_timeout: 30
   loop: "{{ __maintain_left.steps[inventory_hostname] | default([]) }}"
   loop_control:
-    label: "{{ item.name }}"
+    loop_var: __maintain_abandoned_node
+    label: "{{ __maintain_abandoned_node.name }}"
   register: __maintain_rest
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report has it
@@ -167,8 +168,8 @@
     name: quorate.swarm.swarm
     tasks_from: applications/check.yml
   vars:
-    swarm_operation: maintain
-    swarm_first_info: __health_info
+    __swarm_operation: maintain
+    __swarm_first_info: __health_info
   when: __maintain_plan.nodes | length > 0
 
 - name: Report the result for each node

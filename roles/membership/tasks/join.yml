@@ -18,10 +18,10 @@
         name: quorate.swarm.swarm
         tasks_from: join.yml
       vars:
-        swarm_joiner: "{{ membership_host }}"
-        swarm_role: "{{ __membership_plan.role }}"
-        swarm_joining: "{{ __membership_plan.joining }}"
-        swarm_through: "{{ __membership_plan.through }}"
+        __swarm_joiner: "{{ membership_host }}"
+        __swarm_role: "{{ __membership_plan.role }}"
+        __swarm_joining: "{{ __membership_plan.joining }}"
+        __swarm_through: "{{ __membership_plan.through }}"
         swarm_engine_service: "{{ membership_service_name }}"
         swarm_wait_timeout: "{{ membership_wait_timeout }}"
         __swarm_own_token: "{{ __membership_token }}"

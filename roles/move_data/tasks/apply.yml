@@ -21,8 +21,8 @@
         name: quorate.swarm.swarm
         tasks_from: applications/check.yml
       vars:
-        swarm_operation: move_data
-        swarm_first_info: __move_data_info
+        __swarm_operation: move_data
+        __swarm_first_info: __move_data_info
 
     - name: Report the moves
       quorate.swarm.swarm_plan:

@@ -43,7 +43,7 @@
         name: quorate.swarm.swarm
         tasks_from: storage
       vars:
-        swarm_answer: "{{ __move_manager_info }}"
+        __swarm_answer: "{{ __move_manager_info }}"
 
     - name: Check the manager and predict the impact on applications
       quorate.swarm.swarm_move:
@@ -78,7 +78,7 @@
     name: quorate.swarm.swarm
     tasks_from: move
   vars:
-    swarm_moved_host: "{{ __move_manager_host }}"
+    __swarm_moved_host: "{{ __move_manager_host }}"
   loop: "{{ __move_manager_plan.moves }}"
   loop_control:
     loop_var: __move_manager_host
@@ -89,6 +89,6 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: move_manager
-    swarm_first_info: __move_manager_info
+    __swarm_operation: move_manager
+    __swarm_first_info: __move_manager_info
   when: __move_manager_plan.alone | length + __move_manager_plan.moves | length > 0

@@ -21,5 +21,5 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: rebalance
-    swarm_first_info: __rebalance_info
+    __swarm_operation: rebalance
+    __swarm_first_info: __rebalance_info

@@ -18,8 +18,8 @@
     name: quorate.swarm.swarm
     tasks_from: wake
   vars:
-    swarm_operation: recover_quorum
-    swarm_gather: [nodes, disk, start, applications, overlay, storage]
+    __swarm_operation: recover_quorum
+    __swarm_gather: [nodes, disk, start, applications, overlay, storage]
 
 - name: Choose the survivor on which a new cluster would be forced
   quorate.swarm.swarm_plan:
@@ -33,7 +33,7 @@
     name: quorate.swarm.swarm
     tasks_from: storage
   vars:
-    swarm_answer: "{{ {} if inventory_hostname in __recover_quorum_chosen.storage else __swarm_info }}"
+    __swarm_answer: "{{ {} if inventory_hostname in __recover_quorum_chosen.storage else __swarm_info }}"
   when: __recover_quorum_chosen.survivor | length > 0
 
 - name: Check the survivor and predict the impact on applications
@@ -112,7 +112,9 @@
         state: started
         drained: true # overlay networks are unavailable until it has followed
       loop: "{{ __recover_quorum_plan.stop }}"
-      delegate_to: "{{ item | default(inventory_hostname) }}"
+      loop_control:
+        loop_var: __recover_quorum_stopped_host
+      delegate_to: "{{ __recover_quorum_stopped_host | default(inventory_hostname) }}"
       run_once: true # when a task with run_once has failed, no other host comes here
       ignore_errors: true # noqa ignore-errors -- one with a damaged state joins again, or is named in the report
 
@@ -142,9 +144,9 @@
     name: quorate.swarm.swarm
     tasks_from: applications/check.yml
   vars:
-    swarm_operation: recover_quorum
-    swarm_first_info: __swarm_info
-    swarm_started_services: >-
+    __swarm_operation: recover_quorum
+    __swarm_first_info: __swarm_info
+    __swarm_started_services: >-
       {{ hostvars[__swarm_managers.through.host].__swarm_after.services | default([], true)
          | selectattr('running') | map(attribute='id') | list }}
   when: __recover_quorum_plan.through | length > 0

@@ -44,16 +44,17 @@
         name: quorate.swarm.swarm
         tasks_from: hold.yml
       vars:
-        swarm_holding: "{{ __rejoin_manager_plan }}"
+        __swarm_holding: "{{ __rejoin_manager_plan }}"
       when: __rejoin_manager_plan.holds | length > 0
 
     - name: Demote the manager
       quorate.swarm.swarm_node:
-        node: "{{ item.id }}"
+        node: "{{ __rejoin_manager_node.id }}"
         role: worker
       loop: "{{ __rejoin_manager_plan.demote }}"
       loop_control:
-        label: "{{ item.name }}"
+        loop_var: __rejoin_manager_node
+        label: "{{ __rejoin_manager_node.name }}"
       register: __rejoin_manager_demoted
       delegate_to: "{{ __rejoin_manager_plan.through.host | default(inventory_hostname) }}"
       run_once: true
@@ -64,9 +65,9 @@
         name: quorate.swarm.swarm
         tasks_from: join.yml
       vars:
-        swarm_role: manager
-        swarm_joining: "{{ __rejoin_manager_plan.joining }}"
-        swarm_through: "{{ __rejoin_manager_plan.through }}"
+        __swarm_role: manager
+        __swarm_joining: "{{ __rejoin_manager_plan.joining }}"
+        __swarm_through: "{{ __rejoin_manager_plan.through }}"
       when:
         - inventory_hostname == __rejoin_manager_host
         - __rejoin_manager_demoted is not failed
@@ -76,8 +77,8 @@
         name: quorate.swarm.swarm
         tasks_from: finish.yml
       vars:
-        swarm_operation: rejoin_manager
-        swarm_hosts: ["{{ __rejoin_manager_host }}", "{{ __rejoin_manager_plan.through.host }}"]
+        __swarm_operation: rejoin_manager
+        __swarm_finished_hosts: ["{{ __rejoin_manager_host }}", "{{ __rejoin_manager_plan.through.host }}"]
       when: not ansible_check_mode
   always:
     - name: Release the held tasks if the host has not left
@@ -93,6 +94,6 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: rejoin_manager
-    swarm_first_info: __rejoin_manager_info
+    __swarm_operation: rejoin_manager
+    __swarm_first_info: __rejoin_manager_info
   when: __rejoin_manager_plan.joining | length > 0

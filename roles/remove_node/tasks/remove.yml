@@ -10,13 +10,14 @@
   block:
     - name: Check that other nodes can run the tasks
       quorate.swarm.swarm_node: &drain
-        node: "{{ item.id }}"
+        node: "{{ __remove_node_node.id }}"
         availability: drain
         allow_stranded: "{{ lookup('quorate.swarm.setting', 'remove_node_allow_stranded') }}"
         shared_volumes: "{{ __remove_node_plan.shared_volumes }}"
       loop: "{{ __remove_node_plan.drain }}"
-      loop_control: &label
-        label: "{{ item.name }}"
+      loop_control: &each_node
+        loop_var: __remove_node_node
+        label: "{{ __remove_node_node.name }}"
       delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
       check_mode: true
@@ -43,17 +44,18 @@
     - name: Drain the node
       quorate.swarm.swarm_node: *drain
       loop: "{{ __remove_node_plan.drain }}"
-      loop_control: *label
+      loop_control: *each_node
       delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
 
     - name: Demote the manager
       quorate.swarm.swarm_node:
-        node: "{{ item.id }}"
+        node: "{{ __remove_node_node.id }}"
         role: worker
       loop: "{{ __remove_node_plan.demote }}"
       loop_control:
-        label: "{{ item.name }}"
+        loop_var: __remove_node_node
+        label: "{{ __remove_node_node.name }}"
       register: __remove_node_demoted
       delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
@@ -73,8 +75,8 @@
         name: quorate.swarm.swarm
         tasks_from: finish.yml
       vars:
-        swarm_operation: remove_node
-        swarm_hosts: ["{{ __remove_node_plan.host }}"]
+        __swarm_operation: remove_node
+        __swarm_finished_hosts: ["{{ __remove_node_plan.host }}"]
       when: not ansible_check_mode
 
 - name: Check the applications
@@ -82,6 +84,6 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: remove_node
-    swarm_first_info: __remove_node_info
+    __swarm_operation: remove_node
+    __swarm_first_info: __remove_node_info
   when: __remove_node_plan.nodes | length > 0

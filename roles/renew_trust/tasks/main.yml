@@ -70,11 +70,12 @@
 
     - name: List the copies
       quorate.swarm.swarm_archive_fetch:
-        place: "{{ item.place }}"
+        place: "{{ __renew_trust_destination.place }}"
       loop: "{{ __renew_trust_places.steps[inventory_hostname] | default([]) }}"
       loop_control:
-        label: "{{ item.target }}"
-      delegate_to: "{{ item.host | default('') or inventory_hostname }}"
+        loop_var: __renew_trust_destination
+        label: "{{ __renew_trust_destination.target }}"
+      delegate_to: "{{ __renew_trust_destination.host | default('') or inventory_hostname }}"
       register: __renew_trust_copies
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- the next task reports it
@@ -97,5 +98,5 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: renew_trust
-    swarm_first_info: __renew_trust_info
+    __swarm_operation: renew_trust
+    __swarm_first_info: __renew_trust_info

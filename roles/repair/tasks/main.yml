@@ -55,8 +55,8 @@
         name: quorate.swarm.swarm
         tasks_from: applications/check.yml
       vars:
-        swarm_operation: repair
-        swarm_first_info: __repair_info
+        __swarm_operation: repair
+        __swarm_first_info: __repair_info
 
     - name: Fail if the report has failures
       ansible.builtin.fail:

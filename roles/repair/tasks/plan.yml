@@ -61,7 +61,7 @@
     name: quorate.swarm.swarm
     tasks_from: storage
   vars:
-    swarm_answer: "{{ __repair_info }}"
+    __swarm_answer: "{{ __repair_info }}"
   when: __repair_selected.choice.alone | length > 0
 
 - name: Predict the impact on applications

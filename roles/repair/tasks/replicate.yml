@@ -16,9 +16,9 @@
         name: quorate.swarm.swarm
         tasks_from: join.yml
       vars:
-        swarm_role: manager
-        swarm_joining: "{{ __repair_plan.rescue.joining }}"
-        swarm_through: "{{ __repair_plan.rescue.through }}"
+        __swarm_role: manager
+        __swarm_joining: "{{ __repair_plan.rescue.joining }}"
+        __swarm_through: "{{ __repair_plan.rescue.through }}"
       when: inventory_hostname in __repair_plan.rescue.joining
 
     - name: Verify that the second manager has joined
@@ -40,8 +40,8 @@
     name: quorate.swarm.swarm
     tasks_from: wake
   vars: # noqa var-naming[no-role-prefix] -- options of the plan
-    swarm_operation: bring_nodes_back
-    swarm_gather: [nodes, identity]
+    __swarm_operation: bring_nodes_back
+    __swarm_gather: [nodes, identity]
     __bring_nodes_back_host_fixed: "{{ __repair_plan.home }}"
     __bring_nodes_back_skip_start_fixed: "{{ __repair_plan.choice.rejoin }}"
     __bring_nodes_back_lost_managers_fixed: "{{ __repair_plan.choice.rejoin }}"
@@ -62,11 +62,12 @@
 
 - name: Demote the worker that was a manager for the rescue
   quorate.swarm.swarm_node:
-    node: "{{ item.id }}"
+    node: "{{ __repair_node.id }}"
     role: worker
     labels: {quorate.swarm.temporary-manager: null}
   loop: "{{ __repair_plan.temporary_managers }}"
   loop_control:
-    label: "{{ item.name }}"
+    loop_var: __repair_node
+    label: "{{ __repair_node.name }}"
   delegate_to: "{{ __repair_plan.demotes_on or inventory_hostname }}"
   run_once: true

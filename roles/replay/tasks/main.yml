@@ -7,8 +7,8 @@
     name: quorate.swarm.swarm
     tasks_from: create
   vars:
-    swarm_operation: replay
-    swarm_creation:
+    __swarm_operation: replay
+    __swarm_creation:
       objects: "{{ lookup('quorate.swarm.setting', 'replay_only') }}"
       everything: true
       allow_other_swarm: true
@@ -21,5 +21,5 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: replay
-    swarm_first_info: __swarm_info
+    __swarm_operation: replay
+    __swarm_first_info: __swarm_info

@@ -35,10 +35,12 @@
 
 - name: Write the report
   ansible.builtin.template:
-    src: "page.{{ item }}.j2"
-    dest: "{{ lookup('quorate.swarm.setting', 'report_directory') }}/quorate-swarm.{{ item }}"
+    src: "page.{{ __report_format }}.j2"
+    dest: "{{ lookup('quorate.swarm.setting', 'report_directory') }}/quorate-swarm.{{ __report_format }}"
     mode: "0644"
   loop: [html, md]
+  loop_control:
+    loop_var: __report_format
   delegate_to: "{{ lookup('quorate.swarm.setting', 'report_host') }}"
   vars:
     # Never escalate on the controller, whatever the inventory says: a job runner is not root, and need not be.

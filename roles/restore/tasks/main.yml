@@ -63,8 +63,8 @@
         tasks_from: fetch
         rolespec_validate: false
       vars:
-        swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
-        swarm_fetched_point: "{{ __restore_point.archive | default('') }}"
+        __swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
+        __swarm_fetched_point: "{{ __restore_point.archive | default('') }}"
       when: inventory_hostname == __restore_begin.host
 
     - name: Verify the archive, fence the other managers, and restore
@@ -88,8 +88,8 @@
         name: quorate.swarm.swarm
         tasks_from: forget
       vars:
-        swarm_brought_to: "{{ __restore_begin.host }}"
-        swarm_archive_here: "{{ hostvars[__restore_begin.host].swarm_archive_here | default({}) }}"
+        __swarm_brought_to: "{{ __restore_begin.host }}"
+        __swarm_archive_here: "{{ hostvars[__restore_begin.host].__swarm_archive_here | default({}) }}"
       run_once: true
 
 - name: Check the applications of the restored swarm
@@ -107,9 +107,9 @@
         name: quorate.swarm.swarm
         tasks_from: applications/check.yml
       vars:
-        swarm_operation: restore
-        swarm_first_info: __restore_info
-        swarm_started_services: >-
+        __swarm_operation: restore
+        __swarm_first_info: __restore_info
+        __swarm_started_services: >-
           {{ hostvars[__swarm_managers.through.host].__swarm_after.services | default([], true)
              | selectattr('running') | map(attribute='id') | list }}
 

@@ -3,12 +3,12 @@
   delegate_to: "{{ __restore_begin.host }}"
   run_once: true
   vars: &archive
-    __restore_path: "{{ hostvars[__restore_begin.host].swarm_archive_here.path }}"
+    __restore_path: "{{ hostvars[__restore_begin.host].__swarm_archive_here.path }}"
   block:
     - name: Stop all hosts if the archive did not arrive
       ansible.builtin.fail:
         msg: "Nothing was changed: the archive could not be copied to {{ __restore_begin.host }}, see above."
-      when: (hostvars[__restore_begin.host].swarm_archive_here | default({})).path is not defined
+      when: (hostvars[__restore_begin.host].__swarm_archive_here | default({})).path is not defined
 
     - name: Read the archive
       quorate.swarm.swarm_backup_info:
@@ -73,7 +73,7 @@
     name: quorate.swarm.swarm
     tasks_from: data/check.yml
   vars:
-    swarm_data_plan: "{{ __restore_compare.data }}"
+    __swarm_data_plan: "{{ __restore_compare.data }}"
   when: __restore_compare.data.hosts | length > 0
 
 - name: Check the point in time of a swarm that runs already, for the plan
@@ -103,9 +103,9 @@
     name: quorate.swarm.swarm
     tasks_from: data/restore.yml
   vars:
-    swarm_data_plan: "{{ __restore_compare.data }}"
-    swarm_data_postponed: "{{ __restore_plan.late.postponed }}"
-    swarm_operation: restore
+    __swarm_data_plan: "{{ __restore_compare.data }}"
+    __swarm_data_postponed: "{{ __restore_plan.late.postponed }}"
+    __swarm_operation: restore
   when: __restore_plan.restore_data
 
 - name: Restore on restore_host

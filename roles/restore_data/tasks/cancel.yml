@@ -68,8 +68,8 @@
         name: quorate.swarm.swarm
         tasks_from: applications/check.yml
       vars:
-        swarm_operation: restore_data
-        swarm_first_info: __restore_data_info
+        __swarm_operation: restore_data
+        __swarm_first_info: __restore_data_info
 
     - name: Report the cancellation
       quorate.swarm.swarm_plan:

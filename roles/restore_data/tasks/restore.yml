@@ -176,9 +176,9 @@
         name: quorate.swarm.swarm
         tasks_from: applications/check.yml
       vars:
-        swarm_operation: restore_data
-        swarm_first_info: __restore_data_info
-        swarm_started_services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
+        __swarm_operation: restore_data
+        __swarm_first_info: __restore_data_info
+        __swarm_started_services: "{{ __restore_data_plan.services | map(attribute='id') | list }}"
       when: __restore_data_started is success
 
     - name: Report what was restored

@@ -14,5 +14,5 @@
     name: quorate.swarm.swarm
     tasks_from: applications/after.yml
   vars:
-    swarm_operation: rotate_unlock_key
-    swarm_first_info: __rotate_unlock_key_info
+    __swarm_operation: rotate_unlock_key
+    __swarm_first_info: __rotate_unlock_key_info

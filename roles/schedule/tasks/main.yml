@@ -4,13 +4,15 @@
 
 - name: Check for systemd, cron, the timer and the inventory
   ansible.builtin.stat:
-    path: "{{ item }}"
+    path: "{{ __schedule_path }}"
     get_checksum: false
   loop:
     - /run/systemd/system
     - /usr/bin/crontab
     - /etc/systemd/system/{{ lookup('quorate.swarm.setting', 'schedule_name') }}.timer
     - "{{ lookup('quorate.swarm.setting', 'schedule_inventory') }}"
+  loop_control:
+    loop_var: __schedule_path
   register: __schedule_paths
 
 - name: Validate the calendar expression
@@ -78,12 +80,13 @@
 
     - name: Write the units
       ansible.builtin.copy:
-        content: "{{ item.text }}"
-        dest: "{{ item.path }}"
+        content: "{{ __schedule_unit.text }}"
+        dest: "{{ __schedule_unit.path }}"
         mode: "0644"
       loop: "{{ __schedule_step.units | default([]) }}"
       loop_control:
-        label: "{{ item.path }}"
+        loop_var: __schedule_unit
+        label: "{{ __schedule_unit.path }}"
       register: __schedule_written
 
     - name: Start the timer
@@ -115,9 +118,11 @@
 
     - name: Remove the units
       ansible.builtin.file:
-        path: "/etc/systemd/system/{{ lookup('quorate.swarm.setting', 'schedule_name') }}.{{ item }}"
+        path: "/etc/systemd/system/{{ lookup('quorate.swarm.setting', 'schedule_name') }}.{{ __schedule_unit_type }}"
         state: absent
       loop: [timer, service]
+      loop_control:
+        loop_var: __schedule_unit_type
       when: "'timer' in __schedule_step.removes"
 
     - name: Reload systemd

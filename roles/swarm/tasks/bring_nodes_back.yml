@@ -4,8 +4,9 @@
 - name: Start stopped engines and unlock locked managers
   ansible.builtin.include_tasks: wake.yml
   vars:
-    swarm_operation: bring_nodes_back
-    swarm_gather: "{{ ['nodes', 'identity', 'addresses', 'workloads', 'volumes'] + __swarm_also_gather | default([]) }}"
+    __swarm_operation: bring_nodes_back
+    __swarm_gather: >-
+      {{ ['nodes', 'identity', 'addresses', 'workloads', 'volumes'] + __swarm_also_gather | default([]) }}
 
 - name: Decide which managers join
   quorate.swarm.swarm_plan:
@@ -17,42 +18,42 @@
 - name: Hold the tasks of the joining managers
   ansible.builtin.include_tasks: hold.yml
   vars:
-    swarm_holding: "{{ __swarm_managers }}"
+    __swarm_holding: "{{ __swarm_managers }}"
   when: __swarm_managers.holds | length > 0
 
 - name: Join the new workers
   ansible.builtin.include_tasks: join.yml
   vars:
-    swarm_role: worker
-    swarm_joining: "{{ __swarm_managers.first_workers }}"
-    swarm_may_be_held: "{{ __swarm_managers.may_be_held }}"
-    swarm_through: "{{ __swarm_managers.through }}"
+    __swarm_role: worker
+    __swarm_joining: "{{ __swarm_managers.first_workers }}"
+    __swarm_may_be_held: "{{ __swarm_managers.may_be_held }}"
+    __swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_managers.first_workers
 
 - name: Start the services that need no further manager
   ansible.builtin.include_tasks: start_early.yml
   vars:
-    swarm_early_start: "{{ __swarm_managers.early_start }}"
+    __swarm_early_start: "{{ __swarm_managers.early_start }}"
   when: __swarm_managers.early_start is not none
 
 - name: Join the managers
   ansible.builtin.include_tasks: join.yml
   vars:
-    swarm_role: manager
-    swarm_joining: "{{ __swarm_managers.joining }}"
-    swarm_may_be_held: "{{ __swarm_managers.may_be_held }}"
-    swarm_through: "{{ __swarm_managers.through }}"
+    __swarm_role: manager
+    __swarm_joining: "{{ __swarm_managers.joining }}"
+    __swarm_may_be_held: "{{ __swarm_managers.may_be_held }}"
+    __swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_managers.joining
 
 - name: Join the managers outside the play
   ansible.builtin.include_tasks: delegated/join.yml
   vars:
-    swarm_role: manager
-    swarm_joining: "{{ __swarm_managers.joining }}"
-    swarm_through: "{{ __swarm_managers.through }}"
+    __swarm_role: manager
+    __swarm_joining: "{{ __swarm_managers.joining }}"
+    __swarm_through: "{{ __swarm_managers.through }}"
   loop: "{{ __swarm_delegates | default([]) | select('in', __swarm_managers.joining) | list }}"
   loop_control:
-    loop_var: swarm_joiner
+    loop_var: __swarm_joiner
   when: inventory_hostname == __swarm_managers.through.host
 
 - name: Decide which nodes can reconnect by themselves
@@ -65,13 +66,13 @@
 - name: Start the services that need none of the awaited nodes
   ansible.builtin.include_tasks: start_early.yml
   vars:
-    swarm_early_start: "{{ __swarm_wait.early_start }}"
+    __swarm_early_start: "{{ __swarm_wait.early_start }}"
   when: __swarm_wait.early_start is not none
 
 - name: Point workers at the managers' new addresses
   ansible.builtin.include_tasks: reconnect.yml
   vars:
-    swarm_restarts: "{{ __swarm_wait }}"
+    __swarm_restarts: "{{ __swarm_wait }}"
   when: __swarm_wait.reconnect | length > 0
 
 - name: "Wait up to {{ __swarm_wait.seconds }} s for {{ __swarm_wait.goal }}"
@@ -105,37 +106,38 @@
 - name: Hold the tasks of the workers
   ansible.builtin.include_tasks: hold.yml
   vars:
-    swarm_holding: "{{ __swarm_workers }}"
+    __swarm_holding: "{{ __swarm_workers }}"
   when: __swarm_workers.holds | length > 0
 
 - name: Join the workers
   ansible.builtin.include_tasks: join.yml
   vars:
-    swarm_role: worker
-    swarm_joining: "{{ __swarm_workers.joining }}"
-    swarm_may_be_held: "{{ __swarm_workers.may_be_held }}"
-    swarm_through: "{{ __swarm_managers.through }}"
+    __swarm_role: worker
+    __swarm_joining: "{{ __swarm_workers.joining }}"
+    __swarm_may_be_held: "{{ __swarm_workers.may_be_held }}"
+    __swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_workers.joining
 
 - name: Join the workers outside the play
   ansible.builtin.include_tasks: delegated/join.yml
   vars:
-    swarm_role: worker
-    swarm_joining: "{{ __swarm_workers.joining }}"
-    swarm_through: "{{ __swarm_managers.through }}"
+    __swarm_role: worker
+    __swarm_joining: "{{ __swarm_workers.joining }}"
+    __swarm_through: "{{ __swarm_managers.through }}"
   loop: "{{ __swarm_delegates | default([]) | select('in', __swarm_workers.joining) | list }}"
   loop_control:
-    loop_var: swarm_joiner
+    loop_var: __swarm_joiner
   when: inventory_hostname == __swarm_managers.through.host
 
 - name: Remove the node entries of lost managers
   quorate.swarm.swarm_node:
-    node: "{{ item.id }}"
+    node: "{{ __swarm_node.id }}"
     state: absent
     force: true
   loop: "{{ __swarm_managers.gone }}"
   loop_control:
-    label: "{{ item.name }}"
+    loop_var: __swarm_node
+    label: "{{ __swarm_node.name }}"
   ignore_errors: true # noqa ignore-errors -- the report has what is left
   when: inventory_hostname == __swarm_managers.through.host
 
@@ -167,7 +169,7 @@
 - name: Release parked services
   ansible.builtin.include_tasks: unpark.yml
   vars:
-    swarm_awaits_data: "{{ __swarm_late_data | default({}) | length > 0 and __swarm_late_outcome.problems != [] }}"
+    __swarm_awaits_data: "{{ __swarm_late_data | default({}) | length > 0 and __swarm_late_outcome.problems != [] }}"
 
 - name: Read the final state of the swarm
   quorate.swarm.swarm_info:

@@ -1,30 +1,34 @@
 ---
-# Copies the archive swarm_copied from this host to each place of swarm_copy_plan, and fails for none of them.
+# Copies the archive __swarm_copied from this host to each place of __swarm_copy_plan, and fails for none of them.
 - name: Fetch the archive for each destination
   quorate.swarm.swarm_archive_fetch:
-    archive: "{{ swarm_copied }}"
-    recipients: "{{ item.recipients }}"
-    to: "{{ item.host or inventory_hostname }}"
-  loop: "{{ swarm_copy_plan }}"
-  loop_control: &label
-    label: "{{ item.target }}"
-  register: swarm_copies_taken
+    archive: "{{ __swarm_copied }}"
+    recipients: "{{ __swarm_destination.recipients }}"
+    to: "{{ __swarm_destination.host or inventory_hostname }}"
+  loop: "{{ __swarm_copy_plan }}"
+  loop_control:
+    loop_var: __swarm_destination
+    label: "{{ __swarm_destination.target }}"
+  register: __swarm_copies_taken
   ignore_errors: true # noqa ignore-errors -- the calling role reports the result of each copy
 
 - name: Store and verify each copy, and apply retention
   quorate.swarm.swarm_archive_copy:
-    archive: "{{ item.path }}"
-    checksum: "{{ item.checksum if item.item.recipients else __swarm_copied_checksum | default(item.checksum, true) }}"
-    remote_src: "{{ item.remote_src }}"
-    place: "{{ item.item.place }}"
+    archive: "{{ __swarm_copy.path }}"
+    checksum: >-
+      {{ __swarm_copy.checksum if __swarm_copy['__swarm_destination'].recipients
+         else __swarm_copied_checksum | default(__swarm_copy.checksum, true) }}
+    remote_src: "{{ __swarm_copy.remote_src }}"
+    place: "{{ __swarm_copy['__swarm_destination'].place }}"
     sheet_facts: "{{ __swarm_copied_sheet | default(omit) }}"
-  loop: "{{ swarm_copies_taken.results }}"
+  loop: "{{ __swarm_copies_taken.results }}"
   loop_control:
-    label: "{{ item.item.target }}"
-  delegate_to: "{{ item.item.host or inventory_hostname }}"
-  become: "{{ item.item.become | default(omit) }}"
+    loop_var: __swarm_copy
+    label: "{{ __swarm_copy['__swarm_destination'].target }}"
+  delegate_to: "{{ __swarm_copy['__swarm_destination'].host or inventory_hostname }}"
+  become: "{{ __swarm_copy['__swarm_destination'].become | default(omit) }}"
   throttle: 1 # several swarms may share a repository, which only one may create or prune at a time
-  register: swarm_copies_made
+  register: __swarm_copies_made
   ignore_errors: true # noqa ignore-errors -- likewise
   ignore_unreachable: true
-  when: item.path is defined
+  when: __swarm_copy.path is defined

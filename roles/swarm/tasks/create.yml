@@ -1,6 +1,6 @@
 ---
-# Creates objects in a swarm by way of one of its managers, for the role swarm_operation.
-# swarm_creation has the options of swarm_bring_back that say which objects.
+# Creates objects in a swarm by way of one of its managers, for the role __swarm_operation.
+# __swarm_creation has the options of swarm_bring_back that say which objects.
 - name: Load the keys of an escrow task file
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
@@ -18,12 +18,12 @@
   register: __swarm_point
   run_once: true
   when:
-    - swarm_creation.with_data | default(false)
+    - __swarm_creation.with_data | default(false)
     - lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
 
 - name: Choose the manager that creates the objects
   quorate.swarm.swarm_plan:
-    operation: "{{ swarm_operation }}"
+    operation: "{{ __swarm_operation }}"
     phase: choose
   register: __swarm_chosen
   run_once: true
@@ -33,15 +33,15 @@
     - name: Fetch the archive to the manager
       ansible.builtin.include_tasks: fetch.yml
       vars:
-        swarm_fetched_for: "{{ [] if swarm_creation.allow_other_swarm | bool else [__swarm_chosen.cluster_id] }}"
-        swarm_fetched_point: "{{ __swarm_point.archive | default('') }}"
+        __swarm_fetched_for: "{{ [] if __swarm_creation.allow_other_swarm | bool else [__swarm_chosen.cluster_id] }}"
+        __swarm_fetched_point: "{{ __swarm_point.archive | default('') }}"
       when:
         - inventory_hostname == __swarm_chosen.host
         - __swarm_chosen.has_archive
 
     - name: Read where the archived services have their data
       quorate.swarm.swarm_backup_info:
-        archive: "{{ swarm_archive_here.path }}"
+        archive: "{{ __swarm_archive_here.path }}"
         level: raft
         read_specs: true
         escrow_cluster_id: "{{ __swarm_chosen.keys_of }}"
@@ -53,25 +53,25 @@
 
     - name: Decide where the data goes
       quorate.swarm.swarm_plan:
-        operation: "{{ swarm_operation }}"
+        operation: "{{ __swarm_operation }}"
       register: __swarm_plan
       run_once: true
 
     - name: Read the old objects and check for conflicts
       quorate.swarm.swarm_bring_back:
         <<: &create
-          objects: "{{ swarm_creation.objects }}"
-          everything: "{{ swarm_creation.everything | default(false) }}"
-          start: "{{ swarm_creation.start | default(true) }}"
+          objects: "{{ __swarm_creation.objects }}"
+          everything: "{{ __swarm_creation.everything | default(false) }}"
+          start: "{{ __swarm_creation.start | default(true) }}"
           nodes: "{{ __swarm_plan.nodes }}"
-          archive: "{{ swarm_archive_here.path if __swarm_plan.has_archive else omit }}"
+          archive: "{{ __swarm_archive_here.path if __swarm_plan.has_archive else omit }}"
           archive_name: "{{ __swarm_archive_taken.name | default(lookup('quorate.swarm.setting', 'swarm_archive')) }}"
-          allow_other_swarm: "{{ swarm_creation.allow_other_swarm }}"
+          allow_other_swarm: "{{ __swarm_creation.allow_other_swarm }}"
           volumes: "{{ __swarm_plan.volumes }}"
           host_storage: "{{ __swarm_plan.host_storage }}"
           allow_empty_volumes: "{{ lookup('quorate.swarm.setting', 'swarm_allow_empty_volumes') }}"
           escrow_cluster_id: "{{ __swarm_plan.keys_of }}"
-        but: "{{ swarm_creation.but | default([]) }}"
+        but: "{{ __swarm_creation.but | default([]) }}"
       register: __swarm_found
       check_mode: true
       changed_when: false
@@ -81,12 +81,12 @@
     - name: Check that the hosts can restore the data
       ansible.builtin.include_tasks: data/check.yml
       vars:
-        swarm_data_plan: "{{ __swarm_plan.data }}"
+        __swarm_data_plan: "{{ __swarm_plan.data }}"
       when: __swarm_plan.data.hosts | length > 0
 
     - name: Report what would be created, and check that it was confirmed
       quorate.swarm.swarm_plan:
-        operation: "{{ swarm_operation }}"
+        operation: "{{ __swarm_operation }}"
         phase: ask
       register: __swarm_asked
       run_once: true
@@ -94,14 +94,14 @@
     - name: Restore the data before any task starts
       ansible.builtin.include_tasks: data/restore.yml
       vars:
-        swarm_data_plan: "{{ __swarm_plan.data }}"
+        __swarm_data_plan: "{{ __swarm_plan.data }}"
       when: __swarm_asked.restore_data
 
     - name: Create the objects
       quorate.swarm.swarm_bring_back:
         <<: *create
         but: >-
-          {{ swarm_creation.but | default([])
+          {{ __swarm_creation.but | default([])
              + (__swarm_data_outcome.held_back if __swarm_asked.restore_data else []) }}
       register: __swarm_made
       ignore_unreachable: true
@@ -113,7 +113,7 @@
 
     - name: Report what was created
       quorate.swarm.swarm_plan:
-        operation: "{{ swarm_operation }}"
+        operation: "{{ __swarm_operation }}"
         phase: report
       run_once: true
       when:
@@ -123,7 +123,7 @@
     - name: Remove the temporary copy of the archive
       ansible.builtin.include_tasks: forget.yml
       vars:
-        swarm_brought_to: "{{ __swarm_chosen.host }}"
-        swarm_archive_here: "{{ hostvars[__swarm_chosen.host].swarm_archive_here | default({}) }}"
+        __swarm_brought_to: "{{ __swarm_chosen.host }}"
+        __swarm_archive_here: "{{ hostvars[__swarm_chosen.host].__swarm_archive_here | default({}) }}"
       when: __swarm_chosen.has_archive
       run_once: true

@@ -36,9 +36,9 @@
     __swarm_replaced: *none
     __swarm_returning: *none
     __unlock_key_escrow_saved: *none
-    swarm_archive_here: *none
-    swarm_copies_made: *none
-    swarm_copies_taken: *none
+    __swarm_archive_here: *none
+    __swarm_copies_made: *none
+    __swarm_copies_taken: *none
   register: __swarm_reset
   run_once: true
   when: &outermost "'quorate.swarm.' not in ansible_parent_role_names | default([]) | join(' ')"

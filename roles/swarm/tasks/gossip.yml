@@ -21,6 +21,6 @@
 - name: Restart the workers outside the gossip
   ansible.builtin.include_tasks: reconnect.yml
   vars:
-    swarm_restarts: "{{ __swarm_outsiders }}"
-    swarm_rejoin_gossip: true
+    __swarm_restarts: "{{ __swarm_outsiders }}"
+    __swarm_rejoin_gossip: true
   when: __swarm_outsiders.reconnect | length > 0

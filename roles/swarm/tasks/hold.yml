@@ -1,12 +1,13 @@
 ---
 # Keeps the tasks with local data on nodes that are about to leave and join again. join.yml releases them.
-#   swarm_holding  the result of a plan, with holds (id and shared_volumes of each node) and through (the manager)
+#   __swarm_holding  the result of a plan, with holds (id and shared_volumes of each node) and through (the manager)
 - name: Keep tasks with local data on their host
   quorate.swarm.swarm_hold:
-    node: "{{ item.id }}"
-    shared_volumes: "{{ item.shared_volumes }}"
-  loop: "{{ swarm_holding.holds }}"
+    node: "{{ __swarm_node.id }}"
+    shared_volumes: "{{ __swarm_node.shared_volumes }}"
+  loop: "{{ __swarm_holding.holds }}"
   loop_control:
-    label: "{{ item.id }}"
-  delegate_to: "{{ swarm_holding.through.host }}"
+    loop_var: __swarm_node
+    label: "{{ __swarm_node.id }}"
+  delegate_to: "{{ __swarm_holding.through.host }}"
   run_once: true

@@ -4,21 +4,22 @@
 - name: Release the services whose data is there
   ansible.builtin.include_tasks: unpark.yml
   vars:
-    swarm_awaits_data: true
+    __swarm_awaits_data: true
 
 - name: Restore the large data, and start each service when it has its own
   quorate.swarm.swarm_data_arrival:
-    state: "{{ item.state }}"
-    snapshots: "{{ item.snapshots }}"
-    images: "{{ item.images }}"
-    required_paths: "{{ item.required_paths }}"
+    state: "{{ __swarm_transfer.state }}"
+    snapshots: "{{ __swarm_transfer.snapshots }}"
+    images: "{{ __swarm_transfer.images }}"
+    required_paths: "{{ __swarm_transfer.required_paths }}"
     mounted_paths: "{{ __swarm_parked.paths | default([]) }}"
     # Within a loop, the registered variable has the result of the previous item.
     host_storage: "{{ __swarm_hosts.storage | default([]) + __swarm_data_arrived.storage | default([]) }}"
-  delegate_to: "{{ item.host }}"
+  delegate_to: "{{ __swarm_transfer.host }}"
   loop: "{{ __swarm_late_data[inventory_hostname] | default([]) }}"
   loop_control:
-    label: "{{ item.label }}"
+    loop_var: __swarm_transfer
+    label: "{{ __swarm_transfer.label }}"
   register: __swarm_data_arrived
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report fails

@@ -1,11 +1,11 @@
 ---
-# Rejoins the manager swarm_moved_host at a new address, in a play with all managers and workers. If several managers
+# Rejoins the manager __swarm_moved_host at a new address, in a play with all managers and workers. If several managers
 # were renumbered, their hosts have the old addresses temporarily, while the quorum needs them.
 
 - name: Record which manager moves
   ansible.builtin.set_fact:
     __swarm_moving:
-      host: "{{ swarm_moved_host }}"
+      host: "{{ __swarm_moved_host }}"
   run_once: true
 
 - name: Inspect every host
@@ -31,7 +31,9 @@
     interface: "{{ __swarm_prepare.interface or omit }}"
     prefix: "{{ __swarm_prepare.prefix or omit }}"
   loop: "{{ __swarm_prepare.add_address_on }}"
-  delegate_to: "{{ item }}"
+  loop_control:
+    loop_var: __swarm_address_host
+  delegate_to: "{{ __swarm_address_host }}"
   run_once: true
 
 - name: "Wait up to {{ __swarm_prepare.seconds }} s for a quorum"
@@ -57,7 +59,7 @@
 - name: Hold the manager's tasks
   ansible.builtin.include_tasks: hold.yml
   vars:
-    swarm_holding: "{{ __swarm_move }}"
+    __swarm_holding: "{{ __swarm_move }}"
   when: __swarm_move.holds | length > 0
 
 - name: Demote the manager
@@ -71,27 +73,29 @@
 - name: Rejoin the manager at its new address
   ansible.builtin.include_tasks: join.yml
   vars:
-    swarm_role: manager
-    swarm_joining: "{{ __swarm_move.joining }}"
-    swarm_through: "{{ __swarm_move.through }}"
+    __swarm_role: manager
+    __swarm_joining: "{{ __swarm_move.joining }}"
+    __swarm_through: "{{ __swarm_move.through }}"
   when: inventory_hostname in __swarm_move.joining
 
 - name: Rejoin a manager outside the play
   ansible.builtin.include_tasks: delegated/join.yml
   vars:
-    swarm_role: manager
-    swarm_joining: "{{ __swarm_move.joining }}"
-    swarm_through: "{{ __swarm_move.through }}"
+    __swarm_role: manager
+    __swarm_joining: "{{ __swarm_move.joining }}"
+    __swarm_through: "{{ __swarm_move.through }}"
   loop: "{{ __swarm_delegates | default([]) | select('in', __swarm_move.joining) | list }}"
   loop_control:
-    loop_var: swarm_joiner
+    loop_var: __swarm_joiner
 
 - name: Remove the temporary address
   quorate.swarm.swarm_address:
-    address: "{{ __swarm_move.remove_addresses[item] }}"
+    address: "{{ __swarm_move.remove_addresses[__swarm_address_host] }}"
     state: absent
   loop: "{{ __swarm_move.remove_addresses | list }}"
-  delegate_to: "{{ item }}"
+  loop_control:
+    loop_var: __swarm_address_host
+  delegate_to: "{{ __swarm_address_host }}"
   run_once: true
 
 - name: Search for uses of the old address

@@ -1,13 +1,13 @@
 ---
 # Part of bring_nodes_back.yml. Starts the parked services whose node is back. unpark.yml releases them later.
-#   swarm_early_start  the EarlyStart of a plan (plugins/plugin_utils/recovery/phases.py)
+#   __swarm_early_start  the EarlyStart of a plan (plugins/plugin_utils/recovery/phases.py)
 - name: Locate the data on the nodes that are back # swarm_unpark reads that of its own host
   ansible.builtin.include_tasks: storage.yml
   vars:
-    swarm_answer: >-
-      {{ __swarm_info if inventory_hostname in swarm_early_start.hosts
+    __swarm_answer: >-
+      {{ __swarm_info if inventory_hostname in __swarm_early_start.hosts
          and inventory_hostname != __swarm_managers.through.host else {} }}
-    swarm_look_for: "{{ swarm_early_start }}"
+    __swarm_look_for: "{{ __swarm_early_start }}"
 
 - name: Start the parked tasks whose node and data are there
   quorate.swarm.swarm_unpark:

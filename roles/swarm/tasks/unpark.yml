@@ -1,7 +1,7 @@
 ---
 # Part of bring_nodes_back.yml. Releases the services that a forced new cluster has parked
 # (docs/recovery/parked_services.md).
-#   swarm_awaits_data  whether a restore has data left, without which no task may start
+#   __swarm_awaits_data  whether a restore has data left, without which no task may start
 - name: Look for parked services
   quorate.swarm.swarm_unpark:
   check_mode: true
@@ -14,8 +14,8 @@
 - name: Locate the data of parked services
   ansible.builtin.include_tasks: storage.yml
   vars:
-    swarm_answer: "{{ __swarm_info }}"
-    swarm_look_for: "{{ __swarm_parked }}"
+    __swarm_answer: "{{ __swarm_info }}"
+    __swarm_look_for: "{{ __swarm_parked }}"
   when: __swarm_parked.found | default(false)
 
 - name: Stop waiting for the data of volumes that may be empty
@@ -23,13 +23,13 @@
     state: waived
   when:
     - __swarm_parked.found | default(false)
-    - not swarm_awaits_data | bool
+    - not __swarm_awaits_data | bool
     - __swarm_storage.storage.guarded | default([]) | length > 0
 
 - name: Start parked tasks on the nodes with their data, and release the services
   quorate.swarm.swarm_unpark:
     host_storage: "{{ __swarm_hosts.storage }}"
-    allow_empty_volumes: "{{ false if swarm_awaits_data | bool else omit }}"
+    allow_empty_volumes: "{{ false if __swarm_awaits_data | bool else omit }}"
   register: __swarm_unparked
   delegate_to: "{{ __swarm_managers.through.host }}"
   run_once: true

@@ -1,12 +1,12 @@
 ---
 # For a play with all managers and workers. Starts and unlocks what only needs that, and waits for a quorum and for
-# managers that come back by themselves. swarm_operation has the plan for it, swarm_gather is asked of each host.
+# managers that come back by themselves. __swarm_operation has the plan for it, __swarm_gather is asked of each host.
 - name: Load the keys of an escrow task file
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 - name: Inspect every host
   quorate.swarm.swarm_info:
-    gather: "{{ swarm_gather }}"
+    gather: "{{ __swarm_gather }}"
     settle_timeout: 0
   register: __swarm_info
   ignore_unreachable: true
@@ -15,12 +15,12 @@
 - name: Inspect the hosts outside the play
   ansible.builtin.include_tasks: delegated/look.yml
   vars:
-    swarm_look_seconds: 0
+    __swarm_look_seconds: 0
   when: __swarm_delegates | default([]) | length > 0
 
 - name: Plan engine starts, unlocks and waits
   quorate.swarm.swarm_plan:
-    operation: "{{ swarm_operation }}"
+    operation: "{{ __swarm_operation }}"
     phase: wake
   register: __swarm_wake
   run_once: true
@@ -58,7 +58,7 @@
 - name: "Wait up to {{ __swarm_wake.seconds }} s for {{ __swarm_wake.goal }}"
   # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:
-    gather: "{{ swarm_gather }}"
+    gather: "{{ __swarm_gather }}"
     settle_timeout: "{{ __swarm_wake.seconds }}"
     await_nodes: "{{ __swarm_wake.awaited or omit }}"
     await_settled: false

@@ -109,8 +109,8 @@
     name: quorate.swarm.swarm
     tasks_from: applications/check.yml
   vars:
-    swarm_operation: unlock
-    swarm_first_info: __unlock_info
+    __swarm_operation: unlock
+    __swarm_first_info: __unlock_info
   when: __unlock_follow_up.has_quorum # also if an interrupted run has unlocked the managers
 
 - name: Report the result for each swarm and host

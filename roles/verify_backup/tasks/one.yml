@@ -1,5 +1,5 @@
 ---
-- name: "Verify {{ swarm_fetched }}"
+- name: "Verify {{ __swarm_fetched }}"
   block:
     - name: Transfer the archive to this host
       ansible.builtin.include_role:
@@ -7,13 +7,13 @@
         tasks_from: fetch
         rolespec_validate: false
       vars:
-        swarm_fetched_from: "{{ inventory_hostname }}"
-        swarm_fetched_fresh: true
-        swarm_fetched_point: "{{ '' if __verify_backup_points is skipped else swarm_fetched }}"
+        __swarm_fetched_from: "{{ inventory_hostname }}"
+        __swarm_fetched_fresh: true
+        __swarm_fetched_point: "{{ '' if __verify_backup_points is skipped else __swarm_fetched }}"
 
     - name: Read the manifest
       quorate.swarm.swarm_backup_info:
-        archive: "{{ swarm_archive_here.path }}"
+        archive: "{{ __swarm_archive_here.path }}"
         level: manifest
       register: __verify_backup_manifest
 
@@ -25,7 +25,7 @@
 
     - name: Verify the archive
       quorate.swarm.swarm_backup_info:
-        archive: "{{ swarm_archive_here.path }}"
+        archive: "{{ __swarm_archive_here.path }}"
         level: "{{ lookup('quorate.swarm.setting', 'verify_backup_level') }}"
         at: "{{ lookup('quorate.swarm.setting', 'verify_backup_at') or omit }}"
         escrow_cluster_id: "{{ __verify_backup_keys.escrow_cluster_id }}"
@@ -35,14 +35,14 @@
       ansible.builtin.set_fact:
         __verify_backup_found:
           results: >-
-            {{ __verify_backup_found.results + [{'item': swarm_fetched, 'archives': __verify_backup_info.archives}] }}
+            {{ __verify_backup_found.results + [{'item': __swarm_fetched, 'archives': __verify_backup_info.archives}] }}
   rescue:
     - name: Record the failure
       ansible.builtin.set_fact:
         __verify_backup_found:
           results: >-
             {{ __verify_backup_found.results
-               + [{'item': swarm_fetched, 'failed': true, 'msg': ansible_failed_result.msg}] }}
+               + [{'item': __swarm_fetched, 'failed': true, 'msg': ansible_failed_result.msg}] }}
   always:
     - name: Remove the temporary copy
       ansible.builtin.include_role:

@@ -34,7 +34,7 @@
   ansible.builtin.include_tasks: one.yml
   loop: "{{ __verify_backup_plan.steps[inventory_hostname] }}"
   loop_control:
-    loop_var: swarm_fetched
+    loop_var: __swarm_fetched
 
 - name: Restore the data into scratch volumes, and check it
   quorate.swarm.swarm_data_verify:
@@ -87,7 +87,7 @@
     name: quorate.swarm.swarm
     tasks_from: metrics
   vars:
-    swarm_metrics_files: "{{ verify_backup_result.metrics }}"
+    __swarm_metrics_files: "{{ verify_backup_result.metrics }}"
   when: verify_backup_result.metrics | length > 0
   run_once: true
 

@@ -4,7 +4,9 @@
   quorate.swarm.swarm_gossip:
     wait_timeout: 10
   loop: "{{ __swarm_applications.steps | list }}"
-  delegate_to: "{{ item }}"
+  loop_control:
+    loop_var: __swarm_manager
+  delegate_to: "{{ __swarm_manager }}"
   run_once: true
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the second inspection decides
@@ -12,24 +14,28 @@
 
 - name: Restart the services that have given up
   quorate.swarm.swarm_restart_tasks:
-    services: "{{ __swarm_applications.steps[item].restarts }}"
+    services: "{{ __swarm_applications.steps[__swarm_manager].restarts }}"
   loop: "{{ __swarm_applications.steps | list }}"
-  delegate_to: "{{ item }}"
+  loop_control:
+    loop_var: __swarm_manager
+  delegate_to: "{{ __swarm_manager }}"
   run_once: true
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the second inspection decides
-  when: __swarm_applications.steps[item].restarts | length > 0
+  when: __swarm_applications.steps[__swarm_manager].restarts | length > 0
 
 - name: "Watch the tasks for up to {{ __swarm_applications.seconds }} s"
   # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:
     gather: []
-    await_services: "{{ __swarm_applications.steps[item].services }}"
-    unstartable_services: "{{ __swarm_applications.steps[item].unstartable }}"
-    ended_tasks: "{{ __swarm_applications.steps[item].ended_tasks }}"
+    await_services: "{{ __swarm_applications.steps[__swarm_manager].services }}"
+    unstartable_services: "{{ __swarm_applications.steps[__swarm_manager].unstartable }}"
+    ended_tasks: "{{ __swarm_applications.steps[__swarm_manager].ended_tasks }}"
     settle_timeout: "{{ __swarm_applications.seconds }}"
   loop: "{{ __swarm_applications.steps | list }}"
-  delegate_to: "{{ item }}"
+  loop_control:
+    loop_var: __swarm_manager
+  delegate_to: "{{ __swarm_manager }}"
   run_once: true
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the second inspection decides
@@ -38,11 +44,11 @@
 - name: Inspect the applications again
   ansible.builtin.include_tasks: applications/look.yml
   vars:
-    swarm_overlay_seconds: "{{ __swarm_applications.overlay_seconds }}"
+    __swarm_overlay_seconds: "{{ __swarm_applications.overlay_seconds }}"
 
 - name: Judge the applications
   quorate.swarm.swarm_plan:
-    operation: "{{ swarm_operation }}"
-    phase: "{{ swarm_check_phases[1] | default('applications_again') }}"
+    operation: "{{ __swarm_operation }}"
+    phase: "{{ __swarm_check_phases[1] | default('applications_again') }}"
   register: __swarm_applications
   run_once: true

@@ -1,15 +1,15 @@
 ---
-# Finds out what each host of swarm_data_plan would restore, and whether it can. It changes nothing.
+# Finds out what each host of __swarm_data_plan would restore, and whether it can. It changes nothing.
 - name: Check the repository, the snapshots and the free space
   quorate.swarm.swarm_data_restore:
-    snapshots: "{{ swarm_data_plan.hosts[inventory_hostname].snapshots }}"
-    images: "{{ swarm_data_plan.hosts[inventory_hostname].images }}"
-    routes: "{{ swarm_data_plan.hosts[inventory_hostname].routes }}"
-    required_paths: "{{ swarm_data_plan.hosts[inventory_hostname].required_paths | list }}"
+    snapshots: "{{ __swarm_data_plan.hosts[inventory_hostname].snapshots }}"
+    images: "{{ __swarm_data_plan.hosts[inventory_hostname].images }}"
+    routes: "{{ __swarm_data_plan.hosts[inventory_hostname].routes }}"
+    required_paths: "{{ __swarm_data_plan.hosts[inventory_hostname].required_paths | list }}"
     keep_going: true
   check_mode: true
   changed_when: false
   register: __swarm_data_checked
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner names the obstacles of all hosts
-  when: inventory_hostname in swarm_data_plan.hosts
+  when: inventory_hostname in __swarm_data_plan.hosts

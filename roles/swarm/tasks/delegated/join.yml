@@ -1,5 +1,5 @@
 ---
-# Runs join.yml for swarm_joiner and keeps its results, for hosts outside the play (plugin_utils/compat/delegation.py).
+# Runs join.yml for __swarm_joiner and keeps its results, for hosts outside the play (compat/delegation.py).
 - name: Join the host
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/join.yml"
 
@@ -8,12 +8,12 @@
     __swarm_joined_delegated:
       results: >-
         {{ __swarm_joined_delegated.results | default([])
-           + [__swarm_joined | combine({'swarm_delegate': swarm_joiner})] }}
+           + [__swarm_joined | combine({'__swarm_delegate': __swarm_joiner})] }}
     __swarm_replaced_delegated:
       results: >-
         {{ __swarm_replaced_delegated.results | default([])
-           + [__swarm_replaced | combine({'swarm_delegate': swarm_joiner})] }}
+           + [__swarm_replaced | combine({'__swarm_delegate': __swarm_joiner})] }}
     __swarm_released_delegated:
       results: >-
         {{ __swarm_released_delegated.results | default([])
-           + [__swarm_released | combine({'swarm_delegate': swarm_joiner})] }}
+           + [__swarm_released | combine({'__swarm_delegate': __swarm_joiner})] }}

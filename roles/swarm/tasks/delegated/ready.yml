@@ -5,8 +5,8 @@
     state: ready
   loop: "{{ __swarm_delegates | select('in', __swarm_wake.start) | list }}"
   loop_control:
-    loop_var: swarm_delegate
-  delegate_to: "{{ swarm_delegate }}"
+    loop_var: __swarm_delegate
+  delegate_to: "{{ __swarm_delegate }}"
   run_once: true
   ignore_unreachable: true
   when: not ansible_check_mode

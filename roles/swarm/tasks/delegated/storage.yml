@@ -2,14 +2,14 @@
 # The lists of storage.yml, for hosts outside the play (plugin_utils/compat/delegation.py).
 - name: List the volumes and task containers outside the play
   quorate.swarm.swarm_storage_info:
-    paths: "{{ swarm_look_for.paths | default([]) }}"
-    wanted_tasks: "{{ swarm_look_for.wanted_tasks | default({}) }}"
+    paths: "{{ __swarm_look_for.paths | default([]) }}"
+    wanted_tasks: "{{ __swarm_look_for.wanted_tasks | default({}) }}"
   register: __swarm_storage_delegated
   loop: >-
-    {{ __swarm_info_delegated.results | selectattr('state', 'defined') | map(attribute='swarm_delegate') | list }}
+    {{ __swarm_info_delegated.results | selectattr('state', 'defined') | map(attribute='__swarm_delegate') | list }}
   loop_control:
-    loop_var: swarm_delegate
-  delegate_to: "{{ swarm_delegate }}"
+    loop_var: __swarm_delegate
+  delegate_to: "{{ __swarm_delegate }}"
   run_once: true
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the next plan sees the outcome

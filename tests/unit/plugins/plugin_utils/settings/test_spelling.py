@@ -47,7 +47,7 @@ def test_a_near_miss_gets_a_suggestion(typed, meant):
 @pytest.mark.parametrize(
     "name",
     """backup_user backup_path backup_dir backup_hour backup_key backup_directories backup_result restore_db restore_port
-    restore_as health_check_url health_info swarm_port swarm_managers swarm_copied swarm_archive_here docker_swarm_interface
+    restore_as health_check_url health_info swarm_port swarm_managers __swarm_copied swarm_archive_here docker_swarm_interface
     awx_job_id tower_user_name quorate_backup backup_collect_to swarm_copies""".split(),
 )
 def test_other_variables_get_none(name):

@@ -109,6 +109,8 @@ def begin(self: basic.AnsibleModule, *args: Any, **options: Any) -> None:
     """Instead of AnsibleModule.__init__: read the options, and answer for a module that the simulation knows."""
     real_begin(self, *args, **options)
     name, host = current["name"], current["host"]
+    with (WORLD.folder / "all_calls").open("a") as calls:  # "calls" has only those of the simulated modules
+        calls.write(json.dumps([host, name, {**self.params, "check_mode": self.check_mode}], default=str) + "\n")
     if name not in MODULES:
         if os.geteuid() != 0 and "owner" in self.params:  # only root can give a file away
             self.params.update(owner=None, group=None)

@@ -50,6 +50,7 @@ class Site:
         self.ansible = ansible
         self.callback = "default"
         self.environment: dict[str, str] = {}
+        self.groups: dict[str, Any] = {}  #: further groups of the inventory, in its format
         self.controller = folder / "controller"
         self.controller.mkdir()
         (self.world.folder / "vault-password").write_text("simulated")
@@ -129,4 +130,4 @@ class Site:
             "ansible_python_interpreter": sys.executable,
             "ansible_remote_tmp": str(self.world.folder / "tmp"),
         }
-        return {"all": {"vars": variables, "children": groups}}
+        return {"all": {"vars": variables, "children": groups | self.groups}}

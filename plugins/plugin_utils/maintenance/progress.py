@@ -95,24 +95,43 @@ def is_out_of_time(decided: MaintainPlan, minutes: float, now: float) -> bool:
 
 
 def backups(play: Play) -> list[SwarmBackup]:
-    """The outcome of the backup for each swarm; empty if the backup has left no report."""
+    """The outcome of the backup for each swarm; empty if the backup of this run has left no report."""
     report = play.outcome("backup_result", BackupReport).value
-    return report.swarms if report else []
+    if report is None or report.decided_at < play.required("plan", MaintainPlan).decided_at:
+        return []
+    return report.swarms
 
 
 def backup_problems(play: Play) -> dict[str, str]:
-    """An error for each swarm whose backup or test restore failed, by cluster ID."""
+    """An error for each swarm whose backup or test restore has failed or is missing, by cluster ID."""
     problems = {
-        swarm.cluster_id: f"swarm {swarm.cluster_id} was not backed up: {swarm.problem}"
-        for swarm in backups(play)
-        if swarm.cluster_id and not swarm.good
+        cluster_id: f"swarm {cluster_id} was not backed up: {cause}"
+        for cluster_id, cause in _without_backup(play).items()
     }
     rehearsals = play.outcome("rehearsal", RehearsalPlan).value or RehearsalPlan()
     for host, rehearsal in rehearsals.steps.items():
         outcome = play.outcome("rehearsed", BackupInfo, host)
-        problem = outcome.value.archives[0].problem if outcome.value and outcome.value.archives else outcome.cause
+        if outcome.value and outcome.value.archives:
+            problem = outcome.value.archives[0].problem
+        else:
+            problem = outcome.cause or f"{host} did not run it"
         if problem:
             cluster_id = rehearsal.cluster_id
             engine = ", ".join(rehearsal.packages)
             problems[cluster_id] = f"swarm {cluster_id} failed the test restore on the new engine ({engine}): {problem}"
     return problems
+
+
+def _without_backup(play: Play) -> dict[str, str]:
+    """Why a swarm has no good backup, by cluster ID. One that only resumes unfinished nodes needs none."""
+    decided = play.required("plan", MaintainPlan)
+    reported = {swarm.cluster_id: swarm for swarm in backups(play) if swarm.cluster_id}
+    causes = {cluster_id: swarm.problem or "" for cluster_id, swarm in reported.items() if not swarm.good}
+    if reported:
+        why_missing = "the backup has left it out. Unset backup_cluster_id, and check that its managers answer"
+    else:
+        why_missing = play.outcome("ansible_failed_result", object).cause or "the backup has ended without a report"
+    for host, step in decided.nodes.items():
+        if host not in decided.turns["begun"] and step.cluster_id not in reported:
+            causes[step.cluster_id] = why_missing
+    return causes

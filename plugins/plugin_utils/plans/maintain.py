@@ -91,22 +91,31 @@ def rehearse(play: Play) -> RehearsalPlan:
 
 @PLANNER.phase(
     required=["__maintain_plan"],
-    optional=[*NODE_RESULTS, "backup_result", "__maintain_rehearsal", "__maintain_rehearsed"],
+    optional=[*NODE_RESULTS, "backup_result", "ansible_failed_result", "__maintain_rehearsal", "__maintain_rehearsed"],
 )
 def proceed(play: Play) -> RoundPlan:
-    """Allow the next round in the swarms in which nothing has failed, unless the time is up."""
+    """Allow the next round in the swarms that have a good backup and no failure, unless the time is up.
+
+    The nodes that an earlier run has left in maintenance are resumed before the backup.
+    """
     decided = play.required("plan", MaintainPlan)
     if is_out_of_time(decided, play.options_for(MaintainOptions).minutes, play.now):
         return RoundPlan(hosts=[])
     steps = decided.nodes
-    stopped = set(backup_problems(play))
+    stopped = set()
     for host, step in steps.items():
         progress = MaintenanceProgress(play, host)
         if progress.has_started and not progress.has_succeeded:
             stopped.add(step.cluster_id)
         if progress.broken_applications(step.cluster_id):
             stopped.add(step.cluster_id)
-    return RoundPlan(hosts=[host for host, step in steps.items() if step.cluster_id not in stopped])
+    without_backup = backup_problems(play)
+    hosts = []
+    for host, step in steps.items():
+        lacks_backup = step.cluster_id in without_backup and host not in decided.turns["begun"]
+        if step.cluster_id not in stopped and not lacks_backup:
+            hosts.append(host)
+    return RoundPlan(hosts=hosts)
 
 
 @PLANNER.phase(required=["__maintain_plan"], optional=NODE_RESULTS)

@@ -9,6 +9,7 @@
 
 - name: Maintain the node
   when: inventory_hostname in __maintain_turn.hosts
+  ignore_unreachable: false # whatever the play says: each step needs the one before it
   vars:
     __maintain_node: "{{ __maintain_plan.nodes[inventory_hostname] }}"
   block:
@@ -86,8 +87,10 @@
         - name: Run the handlers that were notified before the failure
           ansible.builtin.meta: flush_handlers
 
+        # This may restart the engine, which is safe only after the quorum check and the drain.
         - name: Start the engine after the failure
           ansible.builtin.include_tasks: wake.yml
+          when: __maintain_begun is defined and __maintain_begun is success and __maintain_begun is reachable
 
         - name: Return the node to service without marking it as maintained
           quorate.swarm.swarm_maintenance:

@@ -333,11 +333,12 @@ def later(found: dict[str, Any], options=None, **task_results: dict[str, Any]) -
     """The play after its plan was made, in which hosts have said more."""
     begun = play(found)
     plan = {host: maintain.plan(begun).result_fields() for host in begun.hosts}
+    backed_up = {"m1": {"swarms": [ARCHIVE]}}
     names = ("begun", "ended", "given_up", "ansible_failed_result", "now", "rest")
     more = {name: {host: task_results.get(name, {}).get(host, NO_ANSWER) for host in begun.hosts} for name in names}
     return play(
         found,
-        task_results={"plan": plan, "backup_result": task_results.get("backup_result", {}), **more},
+        task_results={"plan": plan, "backup_result": task_results.get("backup_result", backed_up), **more},
         **(options or {}),
     )
 
@@ -351,6 +352,8 @@ def later(found: dict[str, Any], options=None, **task_results: dict[str, Any]) -
         ({"begun": {"m2": GOOD}}, False),
         ({"begun": {"m2": GOOD}, "ended": {"m2": BAD}}, False),
         ({"backup_result": {"m1": {"swarms": [{"cluster_id": "blue", "good": False, "problem": "no space"}]}}}, False),
+        ({"backup_result": {}}, False),
+        ({"backup_result": {"m1": {"swarms": [{"cluster_id": "other", "good": True, "problem": ""}]}}}, False),
     ],
 )
 def test_after_a_failure_no_further_node_has_its_turn(task_results: dict[str, Any], goes_on: bool) -> None:
@@ -385,6 +388,7 @@ def upgrading(**task_results: Any) -> Play:
         ({"archives": [{"good": True, "problem": None}]}, ""),
         ({"archives": [{"good": False, "problem": "a service is missing"}]}, "a service is missing"),
         ({"failed": True, "msg": "no room"}, "no room"),
+        (NO_ANSWER, "m2 did not run it"),
     ],
 )
 def test_the_new_engine_starts_the_archive_before_any_node_is_touched(

@@ -18,6 +18,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES, spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.yaml_mistakes import (
+    DESTINATION_VARIABLES,
+    destination_warnings,
+)
 
 _S = t.TypeVar("_S", bound="Settings")
 
@@ -117,6 +121,9 @@ class Settings:
             return self._parsed(name, self._read(fixed))
         documented = copy.copy(spec_of(name).get("default", default))
         value = self._value(name, documented)
+        if name in DESTINATION_VARIABLES:
+            for warning in destination_warnings(name, value):
+                self.warn(warning)
         if name == "swarm_managers_group" and value == documented and self.single_host:
             return value if value in self.variables["groups"] else "all"
         declared = self._declared(name)

@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
     SHARED_ROLE,
     is_documented,
     options_of,
+    spec_of,
 )
 
 #: Roles whose playbook, not the role itself, reads ROLE_host.
@@ -63,9 +64,9 @@ def _replaced_points(arguments: t.Iterable[str]) -> list[str]:
     ]
 
 
-def warn_of_misspellings(settings: Settings, names: t.Iterable[str]) -> None:
-    """Warn about the misspelt ones among variables from the inventory or the play."""
-    for problem in _misspellings(settings, names):
+def warn_of_misspellings(settings: Settings, names: t.Collection[str]) -> None:
+    """Warn about the misspelt ones among variables from the inventory or the play, and about unknown swarm_data_*."""
+    for problem in (*_misspellings(settings, names), *_unknown_data_variables(settings, names)):
         settings.warn(problem)
 
 
@@ -75,11 +76,28 @@ def _misspellings(settings: Settings, names: t.Iterable[str]) -> list[str]:
     for name in sorted(map(str, names)):
         meant = suggestion(name, known)
         if meant and not _is_intended(settings, name):
-            problems.append(
-                f"{name} is not a variable of quorate.swarm. Did you mean {meant}? "
-                "If it is your own, add its name to swarm_unrelated_variables."
-            )
+            problems.append(_unknown_variable(name, meant))
     return problems
+
+
+def _unknown_data_variables(settings: Settings, names: t.Iterable[str]) -> list[str]:
+    """Describe each unknown swarm_data_* that is no near miss. Some settings of a data backup have another prefix."""
+    known = accepted_names(settings)
+    problems = []
+    for name in sorted(name for name in map(str, names) if name.startswith("swarm_data_")):
+        if name in known or suggestion(name, known) or _is_ours(name) or _is_intended(settings, name):
+            continue
+        candidates = (name.replace("swarm_data_", prefix, 1) for prefix in ("swarm_", "backup_data_", "restore_data_"))
+        problems.append(_unknown_variable(name, next(filter(spec_of, candidates), "")))
+    return problems
+
+
+def _unknown_variable(name: str, meant: str) -> str:
+    question = f"Did you mean {meant}? " if meant else ""
+    return (
+        f"{name} is not a variable of quorate.swarm. {question}"
+        "If it is your own, add its name to swarm_unrelated_variables."
+    )
 
 
 def _is_intended(settings: Settings, name: str) -> bool:
@@ -111,8 +129,8 @@ def accepted_names(settings: Settings) -> dict[str, str]:
 
 
 def _is_ours(name: str) -> bool:
-    """Whether another role documents the variable, or roles pass it to each other, such as swarm_copied."""
+    """Whether another role documents the variable, or sets it, such as backup_result."""
     if is_documented(name):
         return True
-    definition = re.compile(rf"^ +({re.escape(name)}:|(register|loop_var): {re.escape(name)}$)", re.MULTILINE)
+    definition = re.compile(rf"^ +({re.escape(name)}:|register: {re.escape(name)}$)", re.MULTILINE)
     return any(definition.search(path.read_text(encoding="utf-8")) for path in ROLES.glob("*/tasks/*.yml"))

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling im
     accepted_names,
     check_extra_vars,
     suggestion,
+    warn_of_misspellings,
 )
 
 ALL_NAMES = accepted_names(CompatSettings({}, str, tuple(sorted(path.name for path in ROLES.iterdir()))))
@@ -83,3 +84,22 @@ def test_a_choice_of_points_that_would_cancel_an_earlier_one_is_refused(monkeypa
             check_extra_vars(settings)
     else:
         check_extra_vars(settings)
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({"swarm_data_require_readiness": True}, "Did you mean swarm_require_readiness?"),
+        ({"swarm_data_give_up": "db"}, "Did you mean backup_data_give_up?"),
+        ({"swarm_data_colour": "red"}, "swarm_data_colour is not a variable of quorate.swarm. If"),
+        ({"swarm_data_root": "/srv", "swarm_data_repository": "{{ swarm_data_root }}"}, ""),
+        ({"swarm_data_root": "/srv", "swarm_unrelated_variables": "swarm_data_root"}, ""),
+        ({"swarm_data_path_address": "eth1", "swarm_data_select": "all"}, ""),
+    ],
+)
+def test_an_unknown_data_variable_is_only_a_warning_even_with_e(variables, expected):
+    warnings = []
+    settings = CompatSettings(variables, str, ("backup_data",), variables, warnings.append)
+    check_extra_vars(settings)
+    warn_of_misspellings(settings, variables)
+    assert [expected in warning for warning in warnings] == ([True] if expected else [])

@@ -16,12 +16,31 @@ from ansible.plugins.filter.core import to_bool
 from jinja2 import Environment
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import INCLUDED_ROLES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import is_documented
 from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
 ROLES = sorted(path.name for path in (COLLECTION / "roles").iterdir() if path.is_dir())
 #: Roles that other roles include. They have no playbook.
 HELPER_ROLES = {"fetch_archive", "membership", "metrics", "swarm", "unlock_key_escrow"}
+#: Names that are no options, such as the results that roles leave for the user.
+PUBLISHED_NAMES = {
+    "backup_result",
+    "bring_nodes_back_problem",
+    "copy_archive_result",
+    "fetch_archive_found",
+    "fetch_archive_path",
+    "health_archives",
+    "health_info",
+    "health_result",
+    "list_backups_result",
+    "restore_files_result",
+    "unlock_key_escrow",
+    "unlock_key_escrow_action",
+    "unlock_key_escrow_entries",
+    "unlock_key_fingerprint",
+    "verify_backup_result",
+}
 #: A setting alone is handed on as it is, and what takes it has options with a type.
 HANDED_ON = re.compile(r"\{\{ lookup\('quorate.swarm.setting', '\w+'\) \}\}")
 
@@ -86,23 +105,7 @@ def test_every_variable_is_used(role: str) -> None:
 @pytest.mark.parametrize("role", [role for role in ROLES if role != "swarm"])
 def test_no_other_variable_is_used(role: str) -> None:
     tasks = code_of(role)
-    used = set(re.findall(rf"(?<![\w.]){role}_[a-z0-9_]+", tasks)) - {
-        "backup_result",
-        "bring_nodes_back_problem",
-        "copy_archive_result",
-        "fetch_archive_found",
-        "fetch_archive_path",
-        "health_archives",
-        "health_info",
-        "health_result",
-        "list_backups_result",
-        "restore_files_result",
-        "unlock_key_escrow",
-        "unlock_key_escrow_action",
-        "unlock_key_escrow_entries",
-        "unlock_key_fingerprint",
-        "verify_backup_result",
-    }
+    used = set(re.findall(rf"(?<![\w.]){role}_[a-z0-9_]+", tasks)) - PUBLISHED_NAMES
     of_others = {name for other in ROLES if other.startswith(f"{role}_") for name in options_of(other)}
     playbook = COLLECTION / "playbooks" / f"{role}.yml"
     of_the_playbook = set(re.findall(rf"\b{role}_host\b", playbook.read_text())) if playbook.exists() else set()
@@ -188,6 +191,24 @@ def test_tasks_read_settings_through_the_lookup(role: str) -> None:
     settings = {*options_of(role), *options_of("swarm")}
     code = " ".join(re.sub(r"'[^']*'", "", expression) for expression in expressions_of(task_files_of(role)))
     assert settings.intersection(re.findall(r"(?<![\w.])\w+", code)) == set()
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_tasks_define_only_private_or_published_variables(role: str) -> None:
+    """Any other would hide a user's variable that a setting refers to. ansible-lint checks loop_var."""
+    defined = set()
+    for content in task_files_of(role):
+        for task in tasks_of(content):
+            defined.update(task.get("vars", ()), task.get("ansible.builtin.set_fact", ()))
+            defined.update(filter(None, [task.get("register"), task.get("loop_control", {}).get("index_var")]))
+    public = {name for name in defined - PUBLISHED_NAMES if not name.startswith(("__", "ansible_"))}
+    assert {name for name in public if not is_documented(name)} == set()
+
+
+def test_loops_are_in_roles_only() -> None:
+    """ansible-lint does not check the loop variables of playbooks."""
+    playbooks = (COLLECTION / "playbooks").rglob("*.yml")
+    assert [path.name for path in playbooks if re.search(r"(?m)^ +(loop|with_\w+):", path.read_text())] == []
 
 
 def included_by(role: str) -> set[str]:

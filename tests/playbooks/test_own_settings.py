@@ -14,13 +14,18 @@ from own_plays import effect_of, role_task, write_play, write_role
 thorough = pytest.mark.thorough
 
 
-def kept_archives(site, options=None, **keywords):
-    """The option keep with which a play backs up a single manager."""
+def back_up(site, options=None, **keywords):
+    """Run a play on a single manager. Return the option keep of each backup, and the output on one line."""
     site.world.add_swarm(RED, ["m1"])
     effect = effect_of(site, write_play(site, "m1", **keywords), options)
     assert not effect.has_failed, effect.output
     calls = map(json.loads, (site.world.folder / "calls").read_text().splitlines())
-    return [str(arguments["keep"]) for dummy, module, arguments in calls if module == "swarm_backup"]
+    kept = [str(arguments["keep"]) for dummy, module, arguments in calls if module == "swarm_backup"]
+    return kept, " ".join(effect.output.split())
+
+
+def kept_archives(site, options=None, **keywords):
+    return back_up(site, options, **keywords)[0]
 
 
 @pytest.mark.parametrize(
@@ -34,7 +39,59 @@ def kept_archives(site, options=None, **keywords):
 def test_a_wrappers_default_ranks_between_ours_and_every_other_source(site, variables, expected):
     defaults = {"days": 30, "backup_keep": "{{ days }}"}
     write_role(site, "wrapper", defaults=defaults, tasks=[role_task("import_role", "backup")])
-    assert kept_archives(site, roles=["wrapper"], vars=variables) == [expected]
+    kept, output = back_up(site, roles=["wrapper"], vars=variables)
+    assert kept == [expected]
+    assert ("takes backup_keep from the defaults of the role wrapper" in output) == (expected == "30"), output
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "vars_files",
+        *(
+            pytest.param(source, marks=thorough)
+            for source in "group_vars extra_vars fact role_vars other_role role_parameter include_vars block".split()
+        ),
+    ],
+)
+def test_a_value_that_equals_our_default_still_overrides_a_wrappers_default(site, source):
+    def given_in(place):
+        return {"backup_keep": 14} if place == source else {"unused": 0}
+
+    (site.world.folder / "group_vars").mkdir()
+    (site.world.folder / "group_vars/all.yml").write_text(json.dumps(given_in("group_vars")))
+    (site.world.folder / "m1.yml").write_text(json.dumps(given_in("vars_files")))
+    tasks = [
+        {"ansible.builtin.set_fact": given_in("fact")},
+        {"block": [role_task("include_role", "backup", vars=given_in("include_vars"))], "vars": given_in("block")},
+    ]
+    write_role(site, "wrapper", defaults={"backup_keep": 1}, vars=given_in("role_vars"), tasks=tasks)
+    write_role(site, "other", vars=given_in("other_role"))
+    roles = ["other", {"role": "wrapper", **given_in("role_parameter")}]
+    files = [["absent.yml", "{{ inventory_hostname }}.yml"]]
+    kept, output = back_up(site, given_in("extra_vars"), roles=roles, vars_files=files)
+    assert kept == ["14"]
+    assert "defaults of the role" not in output
+
+
+def test_a_wrappers_invalid_defaults_are_ignored_with_a_warning(site):
+    defaults = {"backup_method": "rsync", "backup_keep": "7 days", "backup_hosts": "{{ defined_later }}"}
+    write_role(site, "nightly", defaults=defaults, tasks=[role_task("include_role", "backup")])
+    kept, output = back_up(site, roles=["nightly"])
+    assert kept == ["14"]
+    for name in defaults:
+        assert f"ignores {name} in the defaults of the role nightly" in output
+    assert "add its name to swarm_unrelated_variables" in output
+
+
+@thorough
+def test_a_wrappers_invalid_default_for_an_included_role_is_ignored(site):
+    site.world.add_swarm(RED, ["m1"])
+    defaults = {"report_directory": str(site.controller), "health_ask_timeout": "soon", "health_fail_on": "sunday"}
+    write_role(site, "wrapper", defaults=defaults, tasks=[role_task("include_role", "report")])
+    run = site.play(write_play(site, "m1", roles=["wrapper"]))
+    assert run.status == 0, run.output
+    assert "ignores health_ask_timeout" in " ".join(run.output.split())
 
 
 def test_another_role_of_the_play_does_not_set_our_options(site):

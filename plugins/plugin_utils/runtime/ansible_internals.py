@@ -16,6 +16,7 @@ import threading
 import traceback
 import typing as t
 
+from ansible.errors import AnsibleFileNotFound, AnsibleUndefinedVariable
 from ansible.plugins.connection import ConnectionBase
 from ansible.plugins.loader import strategy_loader
 from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
@@ -34,24 +35,45 @@ def raw_host_variables(variables: t.Mapping[str, t.Any], host: str) -> dict[str,
     return variables["hostvars"].raw_get(host)
 
 
-def wrapper_defaults(task: t.Any) -> dict[str, t.Any]:
-    """Return the defaults of the user's roles that include the task's role or depend on it. The innermost wins."""
-    defaults: dict[str, t.Any] = {}
+def wrapper_defaults(task: t.Any) -> t.Iterator[tuple[str, t.Mapping[str, t.Any]]]:
+    """Yield the name and defaults of each of the user's roles that include the task's role or depend on it, outermost first."""
     for role in task.get_dep_chain() or ():
         if role._role_collection != "quorate.swarm":
-            defaults.update(role._default_vars)
-    return defaults
+            yield role.get_name(), role._default_vars
 
 
-def variables_with_defaults(task: t.Any, host: str, defaults: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the variables that a task would have if its role had these defaults, by Ansible's own precedence."""
-    manager = task.get_variable_manager()
-    own = task._role._default_vars
-    task._role._default_vars = {**own, **defaults}
-    try:
-        return dict(manager.get_vars(play=task.get_play(), host=manager._inventory.get_host(host), task=task))
-    finally:
-        task._role._default_vars = own
+def names_above_defaults(
+    task: t.Any, variables: t.Mapping[str, t.Any], template: t.Callable[[t.Any], t.Any]
+) -> set[str]:
+    """Return the names of a task's variables that have another source than role defaults.
+
+    Ansible does not record where a value came from. These are the sources of VariableManager.get_vars().
+    """
+    play = task.get_play()
+    sources = [
+        raw_host_variables(variables, variables["inventory_hostname"]),  # inventory, facts and -e
+        play.get_vars(),
+        *_vars_files(play, template),
+        *(role.get_vars(include_params=False, only_exports=True) for role in play.get_roles() if role.public),
+        task._role.get_vars(task.get_dep_chain()),
+        task.get_vars(),
+        task.get_include_params(),
+    ]
+    return {name for source in sources for name in source}
+
+
+def _vars_files(play: t.Any, template: t.Callable[[t.Any], t.Any]) -> t.Iterator[t.Mapping[str, t.Any]]:
+    """Yield the content of a play's vars_files. Of a nested list, Ansible reads the first file that exists."""
+    loader = play.get_loader()
+    for entry in play.get_vars_files():
+        for name in entry if isinstance(entry, list) else [entry]:
+            try:
+                path = loader.path_dwim_relative_stack(play.get_search_path(), "vars", template(name))
+            except (AnsibleFileNotFound, AnsibleUndefinedVariable):
+                continue
+            content = loader.load_from_file(path) or []
+            yield from content if isinstance(content, list) else [content]
+            break
 
 
 def vault_secrets(plugin: t.Any) -> list[t.Any]:

@@ -12,15 +12,18 @@ from __future__ import annotations
 import typing as t
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.template import Templar
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import rules_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings, is_unanswered
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
     SHARED_ROLE,
     options_of,
+    spec_of,
 )
 
 #: For each role, the roles with a playbook that it includes.
@@ -34,25 +37,73 @@ INCLUDED_ROLES = {
     "report": ("health",),
     "restore": ("rotate_unlock_key",),
 }
+_WAY_OUT = "If the variable is your own, add its name to swarm_unrelated_variables."
+
+
+class WrapperDefault(t.NamedTuple):
+    """A default of a user's role that includes ours or depends on it."""
+
+    role: str
+    value: t.Any  #: not yet rendered
 
 
 def wrapper_options(task: t.Any, settings: Settings) -> dict[str, t.Any]:
-    """Return the value of each option that has a default in a wrapper role. Raises Refused."""
+    """Return the options that get their value from the defaults of a wrapper role, and warn of each.
+
+    The wrapper may have meant the variable for its own tasks, so a value that is invalid for us is left out.
+    """
+    defaults = _applicable_defaults(task, settings)
+    if not defaults:
+        return {}
+    variables = {**settings.variables, **{name: default.value for name, default in defaults.items()}}
+    templar = Templar(loader=task.get_loader(), variables=variables)
+    role = f"quorate.swarm.{settings.roles[0]}"
+    values = {}
+    for name, default in defaults.items():
+        origin = f"the defaults of the role {default.role}"
+        try:
+            value = templar.template(default.value)
+            problem = _why_invalid(name, value)
+        except AnsibleError:
+            problem = "its template cannot be rendered"
+        if not problem:
+            values[name] = value
+            if value != spec_of(name).get("default"):
+                settings.warn(f"{role} takes {name} from {origin}. If you intend that, move it to 'vars'. {_WAY_OUT}")
+        elif "default" in spec_of(name):  # otherwise nothing hides the value, and the role refuses it
+            settings.warn(f"{role} ignores {name} in {origin}, because {problem}. {_WAY_OUT}")
+    return values
+
+
+def _applicable_defaults(task: t.Any, settings: Settings) -> dict[str, WrapperDefault]:
+    """Return the wrappers' defaults for the options that nothing else sets. The innermost wrapper wins."""
     role = settings.roles[0]
     options = {name for owner in (role, *INCLUDED_ROLES.get(role, ())) for name in options_of(owner, "main")}
     options.difference_update(settings.get("swarm_unrelated_variables"))
-    defaults = {name: value for name, value in ansible_internals.wrapper_defaults(task).items() if name in options}
+    defaults = {}
+    for wrapper, values in ansible_internals.wrapper_defaults(task):
+        for name in sorted(options.intersection(values)):
+            defaults[name] = WrapperDefault(wrapper, values[name])
     if not defaults:
         return {}
-    variables = ansible_internals.variables_with_defaults(task, settings.variables["inventory_hostname"], defaults)
-    templar = Templar(loader=task.get_loader(), variables=variables)
-    values = {}
-    for name in defaults:
+    overridden = ansible_internals.names_above_defaults(task, settings.variables, settings.template)
+    return {name: default for name, default in defaults.items() if name not in overridden}
+
+
+def _why_invalid(name: str, value: t.Any) -> str:
+    """Say why an option cannot have this value, without repeating the value. Empty if it can."""
+    if is_unanswered(name, value):
+        return ""
+    spec = spec_of(name)
+    if ArgumentSpecValidator({name: spec}).validate({name: value}).error_messages:
+        choices = ", ".join(map(str, spec.get("choices", ())))
+        return f"it is not one of {choices}" if choices else f"it is not a valid {spec['type']}"
+    if name == "backup_keep":  # its type is raw
         try:
-            values[name] = templar.template(variables[name])
-        except AnsibleError as error:
-            raise Refused(f"read {name}", str(error), "Correct it in the defaults of your role") from None
-    return values
+            rules_of(value)
+        except Refused:
+            return "it is neither a number above 0 nor a dictionary of retention rules"
+    return ""
 
 
 def host_variables_of_play(settings: Settings) -> dict[str, t.Any]:

@@ -69,7 +69,7 @@ class Effect:
     data: tuple[LocalData, ...]
     fate: Fate
     is_job: bool
-    has_taker: bool  #: whether another node may take the tasks now, or none has to
+    has_taker: bool  #: whether another node may take the tasks now, or is left to a global service
     is_outage: bool  #: whether no task of the service runs meanwhile
     may_stay_dead: bool  #: whether the restart policy may keep Swarm from replacing the tasks
     anonymous: tuple[str, ...]  #: targets of volumes that are new for each task
@@ -320,7 +320,7 @@ class _ServiceOnNode:
             data=self.data,
             fate=fate,
             is_job=self.is_job,
-            has_taker=fate is Fate.STOPS or (fate is not Fate.STRANDED and self._has_taker()),
+            has_taker=self._keeps_a_node() if fate is Fate.STOPS else fate is not Fate.STRANDED and self._has_taker(),
             is_outage=not goes_on and fate is not Fate.MOVES_FIRST,
             may_stay_dead=not (self.is_job or is_restarted or is_parked),
             anonymous=tuple(mount.get("Target") or "" for mount in mounts_of(self.spec) if is_anonymous(mount)),
@@ -341,6 +341,15 @@ class _ServiceOnNode:
         if not self._has_taker():
             return Fate.STRANDED
         return Fate.MOVES_FIRST if self.event.drains and self._can_move_first() else Fate.MOVES
+
+    def _keeps_a_node(self) -> bool:
+        """Whether a global service is left with a node. A paused node keeps the task that it has."""
+        for place in self.workloads.places:
+            node = place.node
+            keeps_task = self.counts[node.id] and node.state != "down" and node.availability != "drain"
+            if node.id not in self.away and (keeps_task or may_run(place, self.template)):
+                return True
+        return False
 
     def _has_taker(self) -> bool:
         """Whether the other nodes may take all these tasks, within the service's limit per node."""

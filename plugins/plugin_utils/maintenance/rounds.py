@@ -30,6 +30,7 @@ def split_into_rounds(
     """Split the workers into rounds.
 
     A round has at most `size` nodes, all in one zone, and no two of them hold data of the same service.
+    It does not take all nodes of a service that has several.
     """
     by_zone: dict[str | None, list[Node]] = {}
     for node in nodes:
@@ -37,7 +38,11 @@ def split_into_rounds(
     for zone_nodes in by_zone.values():
         together: list[Node] = []
         for node in zone_nodes:
-            if len(together) == size or _share_data(workloads, node, together):
+            if (
+                len(together) == size
+                or _share_data(workloads, node, together)
+                or _strand_together(workloads, node, together)
+            ):
                 yield together
                 together = []
             together.append(node)
@@ -52,3 +57,13 @@ def _share_data(workloads: Workloads, node: Node, others: t.Iterable[Node]) -> b
         return {effect.service_id for effect in effects if effect.data and effect.fate is not Fate.STOPS}
 
     return not with_data([node.id]).isdisjoint(with_data([other.id for other in others]))
+
+
+def _strand_together(workloads: Workloads, node: Node, others: t.Sequence[Node]) -> bool:
+    """Whether a service is stranded only if this node is away at the same time as the others."""
+
+    def stranded(nodes: t.Iterable[Node]) -> set[str]:
+        impact = impact_of(workloads, [away.id for away in nodes], Event.MAINTAIN)
+        return {effect.service_id for effect in impact.stranded}
+
+    return bool(others and stranded([node, *others]) - stranded([node]) - stranded(others))

@@ -101,3 +101,22 @@ def test_nodes_with_the_same_prospect_share_a_line():
         impact(database(), "w1"), effects=(), containers=(("w1", "a"), ("w2", "a"), ("w3", "b"))
     )
     assert [line.partition(" will")[0] for line in found.lines()] == ["w1, w2: container a", "w3: container b"]
+
+
+@pytest.mark.parametrize("event", [Event.DRAIN, Event.MAINTAIN])
+@pytest.mark.parametrize(
+    ("constraints", "other", "tasks", "hit", "is_stranded"),
+    [
+        ([], {}, ["w1", "w2"], ["w1"], False),
+        ([], {}, ["w1"], ["w1"], False),
+        ([], {"availability": "pause"}, ["w1", "w2"], ["w1"], False),
+        ([], {"availability": "drain"}, ["w1"], ["w1"], True),
+        ([], {"state": "down"}, ["w1", "w2"], ["w1"], True),
+        ([], {}, ["w1", "w2"], ["w1", "w2"], True),
+        (["node.hostname==w1"], {}, ["w1"], ["w1"], True),
+    ],
+)
+def test_a_global_service_is_stranded_without_its_last_node(event, constraints, other, tasks, hit, is_stranded):
+    service = database(*constraints, mode={"Global": {}})
+    found = workloads([service], running("db", *tasks), ["w1", api_node("w2", **other)])
+    assert bool(impact_of(found, [f"id-{name}" for name in hit], event).stranded) == is_stranded

@@ -73,7 +73,7 @@ options:
     description:
       - Cluster ID under which the keys are stored in the escrow. With it, a change is refused unless the escrow is usable.
       - By default, a task with O(autolock), O(rotate) or O(keep_key_file) uses a configured escrow with the ID of this
-        manager's swarm, and warns if that escrow is unusable. An empty string switches this off.
+        manager's swarm, and fails if that escrow is unusable. An empty string switches this off.
   keep_key_file:
     description:
       - V(true) saves an encrypted copy of the key file beside the state directory before any change. If the new key is

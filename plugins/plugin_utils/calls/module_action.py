@@ -97,14 +97,11 @@ class ModuleAction(ActionBase):
         )
 
     def _run_with_default_escrow(self, options: Json, settings: Settings, task_vars: t.Any) -> Json:
-        """Use a configured escrow. The task has not asked for it, so an unusable escrow is only a warning."""
-        try:
-            call = self._escrowed_call(settings, task_vars)
-            if call.escrow is not None:
-                return call.run_for_own_swarm(options)
-        except SwarmError as error:
-            settings.warn(f"swarm_unlock_key runs without the escrow: {error.cause}. {error.remedy}".strip())
-        return self._execute(options, task_vars)
+        """Use the escrow if one is configured. Raises SwarmError, before any change, if it is unusable."""
+        call = self._escrowed_call(settings, task_vars)
+        if call.escrow is None:
+            return self._execute(options, task_vars)
+        return call.run_for_own_swarm(options)
 
     def _with_variable_names(self, message: str, task_vars: t.Any) -> str:
         """In our roles, replace the module's options in a message by the variables that the user sets."""

@@ -290,13 +290,17 @@ def test_a_look_and_an_empty_cluster_id_leave_the_escrow_alone(site, options):
     assert "return_key" not in Runner("swarm_unlock_key", options, dict).run(task_vars=site)
 
 
-def test_an_unusable_escrow_that_the_task_did_not_ask_for_is_a_warning(site, capsys):
+def test_an_unusable_escrow_prevents_a_rotation(site):
+    calls = []
+
     def module(options):
-        return {"cluster_id": CLUSTER, "changed": "rotate" in options}
+        calls.append(options)
+        return {"cluster_id": CLUSTER}
 
     Path(site["swarm_escrow_program"]).write_text("#!/bin/sh\necho sealed >&2\nexit 1\n")
-    assert Runner("swarm_unlock_key", {"rotate": True}, module).run(task_vars=site)["changed"]
-    assert "sealed" in capsys.readouterr().err
+    answer = Runner("swarm_unlock_key", {"rotate": True}, module).run(task_vars=site)
+    assert not any(call.get("rotate") for call in calls)
+    assert answer["failed"] and "sealed" in answer["msg"]
 
 
 @pytest.mark.parametrize("name", ["swarm_unlock", "swarm_recover", "swarm_move", "swarm_repair", "swarm_history"])

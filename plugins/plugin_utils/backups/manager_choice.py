@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
     stop_warnings,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import IN_MAINTENANCE
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import run_in_progress
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
@@ -49,13 +50,24 @@ class _BackupCandidate:
         return next((node.availability for node in self.info.nodes if node.id == self.info.node_id), "active")
 
     @property
+    def is_in_maintenance(self) -> bool:
+        """Whether maintain may restart it at any moment."""
+        return any(IN_MAINTENANCE in node.labels for node in self.info.nodes if node.id == self.info.node_id)
+
+    @property
     def leads_others(self) -> bool:
         """Whether the API of other managers would hang while it is stopped."""
         return leads_others(self.info)
 
     @property
     def hot_rank(self) -> tuple[object, ...]:
-        return bool(self.info.unstartable), self.leads_others, self.availability != "drain", self.host
+        return (
+            bool(self.info.unstartable),
+            self.is_in_maintenance,
+            self.leads_others,
+            self.availability != "drain",
+            self.host,
+        )
 
     @property
     def cold_rank(self) -> tuple[object, ...]:

@@ -14,6 +14,7 @@ from ...errors import (
     SwarmError,
     Unreachable,
     Unsettled,
+    WrongKey,
 )
 from ...module import Host
 from ...wait import wait_for
@@ -24,6 +25,7 @@ from .source import BackupSource
 
 #: The errors that a manager may return after a start, or during a change of leader.
 TRANSIENT = (Unsettled, QuorumLost, Unreachable, NotAManager, Locked)
+_UNLOCK = "The manager is locked: run quorate.swarm.unlock with the new key, which docker swarm unlock-key prints on another manager"
 
 
 class Resumption:
@@ -55,6 +57,13 @@ class Resumption:
             raise
         self.workloads.resume()
 
+    def _unlock(self) -> None:
+        try:
+            with contextlib.suppress(Unsettled):
+                self.host.unlock(self.source.unlock_key)
+        except WrongKey as error:
+            raise WrongKey("unlock this manager", "the unlock key was rotated during the backup", _UNLOCK) from error
+
     def _wait_until_ready(self) -> None:
         def waiting() -> list[str]:
             local = self.host.engine.local_state()
@@ -62,9 +71,8 @@ class Resumption:
                 remedy = "Fix the cause, then restart the engine"
                 raise Unsettled("start the manager", f"its engine reports: {local.error}", remedy)
             if not self.source.unlock_key and local.state == "locked":
-                raise Locked("unlock this manager", "autolock was switched on meanwhile", "Unlock it by hand")
-            with contextlib.suppress(Unsettled):
-                self.host.unlock(self.source.unlock_key)
+                raise Locked("unlock this manager", "autolock was switched on meanwhile", _UNLOCK)
+            self._unlock()
             nodes = self.host.engine.nodes()
             unknown = [node.name for node in nodes if node.state == "unknown"]
             state = next((node.state for node in nodes if node.id == self.source.node.id), "not listed")

@@ -81,6 +81,7 @@ def copy_cold(host: Host, source: BackupSource, copy: Path, workloads: OwnWorklo
             except OSError as error:
                 remedy = "Nothing was stopped. Fix this, then run again"
                 raise SwarmError(attempted, str(error), remedy) from error
+        source.verify_key()  # it may have been rotated since the checks
         remove_copy = f"rm -rf {shlex.quote(str(copy.parent))}"  # it may have filled the disk
         host.daemon.arm(seconds=host.params["dead_man_timeout"], undo=[remove_copy])
         began = time.monotonic()

@@ -80,6 +80,14 @@ def test_a_drained_follower_is_taken_before_one_with_tasks_and_that_before_a_lea
     assert taken(fleet(drained("m1"))) == ["m2"]
 
 
+def test_a_manager_in_maintenance_is_taken_last() -> None:
+    labels = {"quorate.swarm.maintenance": "manager active 2026-01-01T00:00:00Z run"}
+    nodes = [{**entry, "labels": labels} if entry["hostname"] == "m3" else entry for entry in drained("m3")]
+    assert taken(fleet(nodes), method="hot") == ["m2"]
+    assert taken(fleet(nodes), method="hot", hosts=["m1", "m3"]) == ["m1"]
+    assert taken(fleet(nodes), method="hot", hosts=["m3"]) == ["m3"]
+
+
 def test_named_hosts_are_taken_in_their_swarms_only() -> None:
     assert taken(fleet(r1=LEADING), hosts=["m3", "m1"]) == ["m3", "r1"]
     assert taken(fleet(m3=info("m3", "quorum_lost")), hosts=["m3", "m2"]) == []

@@ -655,6 +655,32 @@ def test_a_key_that_is_rotated_right_after_it_was_fetched_is_fetched_anew(world,
     assert {UNLOCK_KEY, OTHER_UNLOCK_KEY} <= set(world.hidden)
 
 
+@pytest.fixture
+def late_rotation(world, monkeypatch):
+    """Rotate the key during the last wait of a cold backup."""
+
+    def rotate(*args):
+        world.host.change(lambda store: store.update(unlock_key=OTHER_UNLOCK_KEY))
+        world.host.write(NODE_KEY, node_key_pem(OTHER_UNLOCK_KEY))
+
+    world.host.join(unlock_key=UNLOCK_KEY)
+    monkeypatch.setattr(module, "wait_for_earlier_stop", rotate)
+
+
+@pytest.mark.usefixtures("late_rotation")
+def test_a_key_that_is_rotated_just_before_the_stop_unlocks_the_manager(world):
+    assert world.make()["manifest"]["unlock_key_fingerprint"] == fingerprint(bytes(32))
+    assert "unlock" in world.effects
+
+
+@pytest.mark.usefixtures("late_rotation")
+def test_a_rotated_key_that_is_not_escrowed_prevents_the_stop(world):
+    with pytest.raises(Refused, match="the escrow does not hold"):
+        world.make(escrowed_fingerprints=[fingerprint(bytes(range(32)))])
+    assert OTHER_UNLOCK_KEY in world.hidden
+    assert "stop" not in world.effects and not world.leftovers()
+
+
 def test_a_refused_hot_backup_does_not_speak_of_a_stop(world):
     world.host.join(unlock_key=UNLOCK_KEY)
     world.host.write(NODE_KEY, node_key_pem(OTHER_UNLOCK_KEY))
@@ -911,6 +937,7 @@ def test_a_key_that_was_rotated_meanwhile_is_told_and_the_copy_cannot_be_opened(
     with pytest.raises(SwarmError) as caught:
         world.make()
     assert isinstance(caught.value.__cause__, WrongKey)
+    assert "rotated" in str(caught.value) and "quorate.swarm.unlock" in str(caught.value)
     assert "There is no archive either" in str(caught.value)
     assert (world.effects[-2:], world.archives(), world.leftovers()) == (["disarm", "unlock"], [], [])
     assert "SWMKEY" not in f"{caught.value} {caught.value.details}"

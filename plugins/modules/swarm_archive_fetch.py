@@ -104,6 +104,13 @@ remote_src:
   description: Whether it is on this host, and not on the controller.
   returned: with O(archive)
   type: bool
+earlier_swarms:
+  description:
+    - The newest archive of each swarm whose backups ended before those of RV(cluster_id) began, by cluster ID.
+    - Empty unless O(archive) is V(latest) and O(cluster_ids) contains V(*).
+  returned: with O(archive)
+  type: dict
+  version_added: 1.4.0
 checksum: {description: Its SHA-256., returned: with O(archive), type: str}
 """
 
@@ -180,8 +187,8 @@ def prepare_transfer(host: Host, archive: Path, folder: Path) -> Path:
     return path
 
 
-def hand_out(host: Host, archive: Path, source: str) -> FetchedArchive:
-    """Make an archive readable for the remote user."""
+def hand_out(host: Host, archive: Path, source: str, rivals: t.Mapping[str, str]) -> FetchedArchive:
+    """Make an archive readable for the remote user. `rivals` are the archives to search for earlier swarms."""
     folder = Path(host.params["folder"])
     path = prepare_transfer(host, archive, folder)
     if path.parent == folder:
@@ -195,6 +202,7 @@ def hand_out(host: Host, archive: Path, source: str) -> FetchedArchive:
         cluster_id=cluster,
         path=str(path),
         checksum=Directory(path.parent).read(path.name),
+        earlier_swarms=choice.earlier_swarms(rivals, cluster),
     )
 
 
@@ -208,14 +216,20 @@ def listing(host: Host) -> ArchiveListing:
     )
 
 
-def fetch_from_repository(host: Host, wanted: str) -> Path:
+def is_swarm_assumed(host: Host, wanted: str) -> bool:
+    """Whether `latest` prefers a swarm that the user has not named."""
+    return choice.is_latest(os.path.basename(wanted)) and choice.ELSE_ANY in host.params["cluster_ids"]
+
+
+def fetch_from_repository(host: Host, wanted: str) -> FetchedArchive:
     place = place_of(host.params, os.environ)
     names = place.all_archives() if choice.is_latest(wanted) else place.archives()
-    name = choice.choose_among(wanted, choice.newest_first(names, {}), REPOSITORY, host.params["cluster_ids"])
+    archives = choice.newest_first(names, {})
+    name = choice.choose_among(wanted, archives, REPOSITORY, host.params["cluster_ids"])
     path = Path(host.params["folder"], name)
     with write_atomically(path) as file:
         place.read(name, file)
-    return path
+    return hand_out(host, path, source=name, rivals=archives if is_swarm_assumed(host, wanted) else {})
 
 
 def fetch(host: Host) -> FetchedArchive | ArchiveListing:
@@ -232,9 +246,9 @@ def fetch(host: Host) -> FetchedArchive | ArchiveListing:
                 wanted, Path(params["directory"]), params["relative_to"], params["cluster_ids"]
             )
         else:
-            archive = fetch_from_repository(host, wanted)
-            return hand_out(host, archive, source=archive.name)
-        return hand_out(host, archive, source=str(archive))
+            return fetch_from_repository(host, wanted)
+        rivals = choice.archives_in(archive.parent) if is_swarm_assumed(host, wanted) else {}
+        return hand_out(host, archive, source=str(archive), rivals=rivals)
 
 
 def main() -> None:

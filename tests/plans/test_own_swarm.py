@@ -157,3 +157,41 @@ def test_the_swarm_of_another_host_stops_no_restore(site, options, is_lost):
     run = Run(site.world, "restore", {**options, "restore_host": "b1", "restore_join": False})
     assert not run.failures
     assert (f"swarm_archive_cluster_id={RED}" in output_of(run)) == is_lost
+
+
+@pytest.mark.parametrize("others", [["b1"], ["b1", "b2", "b3"]])
+@pytest.mark.parametrize("hostname", ["b1", "m1"])
+def test_the_managers_of_an_unrelated_swarm_are_not_missed(site, others, hostname):
+    site.world.add_swarm(RED, ["m1"])
+    site.world.add_swarm("other", others)
+    site.world.hosts["b1"]["hostname"] = hostname
+    options = {"swarm_archive": str(site.add_archive("m1")), "restore_host": "m1", "restore_confirmed": True}
+    site.world.lose("m1")
+    run = Run(site.world, "restore", options)
+    assert not run.failures
+    assert "b1" in output_of(run) and "swarm leave" not in output_of(run)
+    assert [site.world.hosts[host]["cluster"] for host in ("m1", "b1")] == [RED, "other"]
+
+
+@pytest.mark.parametrize("has_old_address", [True, False])
+def test_a_former_manager_in_its_own_swarm_is_missed(site, has_old_address):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    options = {"swarm_archive": str(site.add_archive("m1")), "restore_host": "m1", "restore_confirmed": True}
+    site.world.lose("m1")
+    site.world.lose("m2")
+    if not has_old_address:
+        options["restore_lost_managers"] = [site.world.hosts["m3"]["address"]]
+        site.world.hosts["m3"]["address"] = "192.0.2.99"
+    reinstall_with_init(site, "m3")
+    run = Run(site.world, "restore", options)
+    assert "m3: it is in another swarm" in run.failures["m1"]
+    assert ("swarm leave" in output_of(run)) == has_old_address
+
+
+def test_the_namesake_of_a_lost_server_is_not_told_to_leave(site, options):
+    site.world.add_swarm("other", ["b1"])
+    site.world.add_host("spare", group="swarm_managers")
+    site.world.hosts["b1"]["hostname"] = site.world.hosts.pop("m1")["hostname"]
+    run = Run(site.world, "restore", options)
+    assert run.failures
+    assert "restore_nodes" in output_of(run) and "swarm leave" not in output_of(run)

@@ -73,3 +73,28 @@ def test_renew_trust_lists_the_outdated_copies_of_its_swarm(site, shared):
         assert run.status == 0 and outcome in run.output, run.output
         assert f"copies in {shared} on the controller with the old keys: {OURS}\n" in run.output
     assert "older ones are refused" not in run.output
+
+
+def test_an_archive_of_a_new_swarm_does_not_hide_the_lost_one(site):
+    directory = site.controller / "archives"
+    directory.mkdir()
+    site.world.add_swarm(RED, ["m1"])
+    shutil.copy(site.add_archive("m1"), directory / OURS)
+    site.world.lose("m1")
+    site.world.add_swarm(BLUE, [])
+    site.world.enter("m1", BLUE, "manager")
+    shutil.copy(site.add_archive("m1"), directory / THEIRS)
+    run = play(site, directory, "restore", "restore_confirmed=true")
+    assert run.status == 2, run.output
+    assert all(f"swarm_archive_cluster_id={cluster_id}" in run.output for cluster_id in (RED, BLUE))
+    run = play(site, directory, "restore", "restore_confirmed=true", f"swarm_archive_cluster_id={BLUE}")
+    assert run.status == 0, run.output
+    site.world.leave("m1")
+    for choice in ([f"swarm_archive_cluster_id={RED}"], []):
+        run = play(site, directory, "restore", "restore_confirmed=true", *choice)
+        assert run.status == 0 and site.world.hosts["m1"]["cluster"] == RED, run.output
+
+
+def test_an_earlier_swarm_that_runs_does_not_make_latest_ambiguous(site, shared):
+    run = play(site, shared, "restore", "restore_host=b1", "restore_confirmed=true")
+    assert run.status == 0, run.output

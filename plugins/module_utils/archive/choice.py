@@ -70,7 +70,7 @@ def choose_by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence
         raise CopyFailed(f"fetch {path}", "No such file or directory", remedy)
     if not path.is_dir() or usual_state_in(path):
         return path
-    names = list(_archives_in(path))
+    names = list(archives_in(path))
     if len(names) > 1:
         cause = f"it is a directory with {len(names)} archives: {abridged(names)}"
         raise Refused(f"fetch {path}", cause, f"Name one of them, or {path}/latest")
@@ -87,7 +87,7 @@ def choose_in_directory(wanted: str, directory: Path, relative_to: str | None, c
             raise Refused(f"fetch {wanted}", f"the name is ambiguous: {' and '.join(found)} differ", "Specify the path")
         if found:
             return choose_by_path(found[0], None, cluster_ids)
-    archives = _archives_in(directory)
+    archives = archives_in(directory)
     others = sorted(path.name for path in directory.glob("[!.]*"))
     if others and not archives:
         cause = f"no file in {directory} has the name or the manifest of an archive. It contains {abridged(others)}"
@@ -108,7 +108,22 @@ def choose_among(wanted: str, archives: t.Mapping[str, str], where: str, cluster
     return wanted
 
 
-def _archives_in(directory: Path) -> dict[str, str]:
+def earlier_swarms(archives: t.Mapping[str, str], cluster_id: str) -> dict[str, str]:
+    """Return the newest archive of each swarm whose archives are all older than those of the given swarm."""
+    first = min((time_of_name(name) for name in archives.values() if cluster_of_name(name) == cluster_id), default="")
+    newest = _newest_by_swarm(archives)
+    return {cluster: name for cluster, name in newest.items() if time_of_name(archives[name]) < first}
+
+
+def _newest_by_swarm(archives: t.Mapping[str, str]) -> dict[str, str]:
+    newest: dict[str, str] = {}
+    for name, original in archives.items():
+        newest.setdefault(cluster_of_name(original), name)
+    return newest
+
+
+def archives_in(directory: Path) -> dict[str, str]:
+    """List the archives of a directory, as newest_first() does."""
     names = os.listdir(directory) if directory.exists() else []
     return newest_first(archive_copies(names), renamed_archives(directory))
 
@@ -123,9 +138,7 @@ def _latest(archives: t.Mapping[str, str], cluster_ids: t.Sequence[str]) -> str:
     Raises:
         Refused: None of the given swarms has an archive, or more than one has.
     """
-    newest: dict[str, str] = {}
-    for name, original in archives.items():
-        newest.setdefault(cluster_of_name(original), name)
+    newest = _newest_by_swarm(archives)
     candidates = candidate_swarms(newest, cluster_ids)
     if len(candidates) == 1:
         return newest[candidates[0]]

@@ -29,6 +29,8 @@ class FetchedArchive:
     cluster_id: str  #: empty if unknown
     path: str  #: where the archive is now
     checksum: str  #: empty in check mode
+    #: The newest archive of each swarm that `latest` may also mean, by cluster ID.
+    earlier_swarms: dict[str, str] = dataclasses.field(default_factory=dict)
     #: Whether the path is on the host instead of the controller. The action plugin adds this field.
     remote_src: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     changed: bool = False

@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import (
     ArchivedSpecs,
     BackupInfo,
@@ -72,6 +73,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.checks import RestoreChecks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.comparison import (
     add_host_state,
+    ambiguous_latest,
     check_earlier_swarms,
     differences,
     lost_nodes,
@@ -188,7 +190,10 @@ def _restoration(play: Play) -> Restoration:
     return Restoration(host, archive, name, play.options_for(RestoreOptions))
 
 
-@PLANNER.phase(required=["__restore_info", "__restore_point", "__restore_begin", "__restore_archive"])
+@PLANNER.phase(
+    required=["__restore_info", "__restore_point", "__restore_begin", "__restore_archive"],
+    optional=["__swarm_archive_taken"],
+)
 def compare(play: Play) -> ArchiveComparison:
     """Check whether the host already is the archived manager, so that there is nothing to restore."""
     restoration = _restoration(play)
@@ -210,6 +215,8 @@ def compare(play: Play) -> ArchiveComparison:
     _add_engines(comparison, infos, host, manifest, chosen)
     comparison.lost_nodes = lost_nodes(infos, manifest, comparison.successors)
     if not restoration.options.replace_state:
+        if fetched := play.outcome("archive_taken", FetchedArchive, host).value:
+            comparison.failures += ambiguous_latest(host, fetched, infos)
         add_host_state(
             comparison,
             restoration,

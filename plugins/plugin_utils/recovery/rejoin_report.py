@@ -9,12 +9,15 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import restored_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
@@ -38,6 +41,7 @@ REJOIN_OPTIONAL = ("__swarm_joined", "__swarm_replaced", "__swarm_released")
 class _AbsentManagers:
     lost: list[str] = dataclasses.field(default_factory=list)  #: hosts that the operator declared lost
     left_out: list[str] = dataclasses.field(default_factory=list)  #: hosts that an option excludes
+    unrelated: list[str] = dataclasses.field(default_factory=list)  #: hosts that belong to another running swarm
     missing: list[str] = dataclasses.field(default_factory=list)  #: all others, each with the reason
 
 
@@ -64,6 +68,8 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
             f"Left out as requested: {', '.join(left_out)}. "
             "To bring them back, run: ansible-playbook quorate.swarm.bring_nodes_back"
         )
+    if absent.unrelated:
+        report.lines.append(warning(f"not joined, because they are in another swarm: {abridged(absent.unrelated)}"))
     lines, report.failures = joining.outcome(play)
     report.lines += [*lines, *parking.report_lines(play), *_stopped_lines(play)]
     holds = hold_report(play)
@@ -100,8 +106,17 @@ def _absent_managers(play: Play, nodes: t.Sequence[Node], before: Baseline, lost
     plan = play.required("managers", ManagersPlan)
     absent = _AbsentManagers()
     excused = set(plan.excused) - {*plan.joining, *plan.kept_out}
-    for host, info in play.latest("swarm_managers_group").items():
-        reason = _why_absent(play, host, info, nodes)
+    managers = play.latest("swarm_managers_group")
+    other_swarms = {info.cluster_id for info in managers.values() if info.state == "manager"} - {
+        plan.through.cluster_id
+    }
+    vacant = _vacant_nodes(play, nodes, before)
+    for host, info in managers.items():
+        match = max(map(machine_of(info, host=host).match, vacant), default=Match.NONE)
+        if info.cluster_id in other_swarms and match is Match.NONE:
+            absent.unrelated.append(host)
+            continue
+        reason = _why_absent(play, host, info, nodes, was_member=match >= Match.ADDRESS)
         if not reason:
             continue
         aliases = fencing.aliases_of(host, info, before.nodes)
@@ -114,7 +129,16 @@ def _absent_managers(play: Play, nodes: t.Sequence[Node], before: Baseline, lost
     return absent
 
 
-def _why_absent(play: Play, host: str, info: HostInfo, nodes: t.Sequence[Node]) -> str:
+def _vacant_nodes(play: Play, nodes: t.Sequence[Node], before: Baseline) -> list[Machine]:
+    """Return the nodes that the swarm has or had, and whose host name no ready node has now."""
+    first = play.everybody().get(play.required("managers", ManagersPlan).through.host, HostInfo())
+    known = [Machine.of(node) for node in (*nodes, *first.nodes)]
+    known += [Machine(node.id, node.hostname, addresses={node.address}) for node in before.nodes]
+    present = {node.hostname for node in nodes if node.state == "ready"}
+    return [machine for machine in known if machine.hostname not in present]
+
+
+def _why_absent(play: Play, host: str, info: HostInfo, nodes: t.Sequence[Node], *, was_member: bool) -> str:
     """Return why a host is not a reachable manager; empty if it is one."""
     plan = play.required("managers", ManagersPlan)
     joined = play.outcomes("joined", MemberResult).get(host) if host in plan.joining else None
@@ -130,7 +154,7 @@ def _why_absent(play: Play, host: str, info: HostInfo, nodes: t.Sequence[Node]) 
         return plan.kept_out[host]
     if node:
         return f"its node is not in the quorum ({node.role}, {node.state})"
-    if other_swarm.is_alone(info):
+    if was_member and other_swarm.is_alone(info):
         return f"it is in another swarm, as its only node. {other_swarm.way_out(host, info)}"
     return info.why if info.is_silent else "it is in another swarm"
 

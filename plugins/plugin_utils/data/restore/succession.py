@@ -90,7 +90,10 @@ class Succession:
             return
         host = Succession.of(self.nodes, self.elsewhere, {}, self.variable).hosts.get(node_id)
         if host and other_swarm.is_alone(info := self.elsewhere[host]):
-            remedy = f"{other_swarm.way_out(host, info)}. Otherwise name another host in {self.variable}"
+            remedy = f"Name another host in {self.variable}"
+            # Host names repeat across swarms; the names of one inventory do not.
+            if any(node.id == node_id and node.host == host for node in self.nodes):
+                remedy = f"{other_swarm.way_out(host, info)}. Otherwise name another host in {self.variable}"
             raise Refused(f"restore on {host}", other_swarm.describe(host, info), remedy)
 
     def renamed(self) -> dict[str, str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
@@ -51,7 +52,7 @@ def check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> li
         Refused: Such a swarm had a node with the host's name.
     """
     info = infos[host]
-    if not other_swarm.is_alone(info) or info.cluster_id != chosen.point.cluster_id or info.state_directory.origin:
+    if not _has_founded(info, chosen.point.cluster_id):
         return []
     lines = []
     former = []
@@ -72,6 +73,30 @@ def check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> li
             f"{other_swarm.way_out(host, info)}. Then run this again with {' or '.join(former)}",
         )
     return lines
+
+
+def ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> list[str]:
+    """Return a failure if the latest archive is of a swarm that the host has founded, and a lost one may be meant.
+
+    The name of an archive does not show whether the host was in that swarm, so the host is not told to leave its own.
+    """
+    choices = [
+        f"-e swarm_archive_cluster_id={cluster_id} (newest archive {name})"
+        for cluster_id, name in fetched.earlier_swarms.items()
+        if not _is_running(cluster_id, infos)
+    ]
+    if not choices or not _has_founded(infos[host], fetched.cluster_id):
+        return []
+    return [
+        f"{other_swarm.describe(host, infos[host])}, and there are also archives of an earlier swarm. "
+        f"To keep the running swarm, add -e swarm_archive_cluster_id={fetched.cluster_id} (newest archive "
+        f"{fetched.name}). To restore the earlier swarm, add {' or '.join(choices)}."
+    ]
+
+
+def _has_founded(info: HostInfo, cluster_id: str) -> bool:
+    """Whether a host is the only node of this swarm, and no restore has made it that."""
+    return other_swarm.is_alone(info) and info.cluster_id == cluster_id and not info.state_directory.origin
 
 
 def _is_running(cluster_id: str, infos: HostInfos) -> bool:

@@ -64,6 +64,13 @@ def test_latest_never_guesses_the_swarm(fetch: Fetch, cluster_ids: list[str], ca
     assert "-e swarm_archive_cluster_id=" in result["msg"]
 
 
+@pytest.mark.parametrize(
+    ("cluster_ids", "earlier"), [(["green", "*"], {"blue": NAMES[1]}), (["blue", "*"], {}), (["green"], {})]
+)
+def test_latest_names_the_swarms_that_ended_before(fetch: Fetch, cluster_ids: list[str], earlier: dict) -> None:
+    assert fetch(archive="latest", cluster_ids=cluster_ids)["earlier_swarms"] == earlier
+
+
 def test_the_result_names_the_archive_and_its_swarm(fetch: Fetch) -> None:
     result = fetch(archive="latest", cluster_ids=["red", "blue"])
     assert (result["name"], result["cluster_id"]) == (NAMES[1], "blue")

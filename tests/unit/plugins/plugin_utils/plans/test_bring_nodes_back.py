@@ -282,10 +282,16 @@ def test_managers_that_are_not_back_are_named_with_the_reason() -> None:
         "m4": info("m4", "inactive"),
         "m5": info("m5", "worker"),
         "m6": info("m6", of="red"),
+        "m7": info("m7", of="red"),
         "m8": info("m8", "inactive"),
     }
     joined = {"m2": {"node_id": "id-new"}, "m4": {"failed": True, "msg": "Could not join: no answer."}}
-    nodes = [node("m1"), node("new", host="m2"), node("m5", role="worker")]
+    nodes = [
+        node("m1"),
+        node("new", host="m2"),
+        node("m5", role="worker"),
+        node("old", host="m6", role="worker", state="down"),
+    ]
     (task_results,) = outcome(infos, nodes, joined)
     assert task_results.startswith(
         "The swarm works, but not all of its managers are back: m3: the host cannot be reached; "

@@ -19,7 +19,7 @@ groups:
           summary: Swarm {{ $labels.cluster_id }} has unreachable managers ({{ $value }} reachable)
           description: Run quorate.swarm.health, which names the manager and the remedy.
       - alert: SwarmStandsNoLoss
-        expr: quorate_swarm_managers_may_fail == 0
+        expr: quorate_swarm_managers_may_fail == 0 and quorate_swarm_managers > 1
         for: 10m
         labels:
           severity: warning

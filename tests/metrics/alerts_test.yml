@@ -106,6 +106,16 @@ tests:
           - {labels: '{alertname="SwarmStandsNoLoss"}', value: 1}
           - {labels: '{alertname="SwarmStateDiskIsFull"}', value: 1}
 
+  - name: a single server
+    interval: 10m
+    input_series:
+      - series: 'quorate_swarm_managers{cluster_id="blue"}'
+        values: "1x6"
+      - series: 'quorate_swarm_managers_may_fail{cluster_id="blue"}'
+        values: "0x6"
+    alert_rule_test:
+      - {eval_time: 1h, alertname: SwarmStandsNoLoss, exp_alerts: []}
+
   - name: a backup that is old
     interval: 10m
     input_series:

@@ -45,6 +45,14 @@ def test_play_of_the_readme_backs_up_the_data(site: Site) -> None:
     assert stored >= {"first queue", "orders", "second queue"}
 
 
+def test_play_of_the_readme_checks_every_swarm(site: Site) -> None:
+    options = swarm_with_data(site)
+    site.world.add_swarm("single", ["z1"])
+    run = site.play(readme_play(site), **options)
+    assert run.status == 2 and "The quorum does not pass" in run.output, run.output
+    assert snapshots(site, "volumes") == []
+
+
 def test_play_of_the_readme_stops_if_no_manager_may_fail(site: Site) -> None:
     options = swarm_with_data(site)
     site.world.stop("m3")

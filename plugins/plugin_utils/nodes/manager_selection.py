@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import addresses_of, kind_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import is_set
 
 
 @dataclasses.dataclass(frozen=True)
@@ -74,7 +75,7 @@ def _choose(play: Play, eligible: t.Sequence[str], count: int) -> tuple[list[str
     others = [host for host in eligible if host not in listed]
     promoted = [host for host in others if play.infos[host].state == "manager"]
     chosen = [*listed, *promoted][:wanted]
-    zones = {host: str(play.inventory(host).swarm_zone or "") for host in [*listed, *others]}
+    zones = {host: _zone_of(play, host) for host in [*listed, *others]}
     free: dict[str, list[str]] = collections.defaultdict(list)
     for host in others:
         if host not in chosen:
@@ -83,3 +84,8 @@ def _choose(play: Play, eligible: t.Sequence[str], count: int) -> tuple[list[str
     if len(chosen) < wanted:
         return chosen, f"{wanted} managers are requested, but only {len(chosen)} hosts have a static address"
     return chosen, ""
+
+
+def _zone_of(play: Play, host: str) -> str:
+    zone = play.inventory(host).swarm_zone
+    return str(zone) if is_set(zone) else ""

@@ -39,6 +39,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workl
     shared_volumes,
     workloads_of,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import is_set
 
 PLANNER = Planner()
 add_application_check(PLANNER, required=["__bootstrap_info"])
@@ -220,7 +221,7 @@ def _plan_joins(
 
 def _desired_node(host: str, variables: HostVariables, zone_label: str, *, is_manager: bool) -> DesiredNode:
     labels = decode(dict[str, t.Any], variables.swarm_labels or {}, f"swarm_labels of {host}")
-    if zone_label and variables.swarm_zone:
+    if zone_label and is_set(variables.swarm_zone):
         labels[zone_label] = variables.swarm_zone
     availability = None if variables.swarm_availability is None else str(variables.swarm_availability)
     return DesiredNode("manager" if is_manager else None, availability, labels)

@@ -130,7 +130,8 @@ def _blocked(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None
     purpose = links[0].purpose
     tests = [f"{link.source.name} to {link.target.name} at {link.target.address} ({link.error})" for link in links]
     ports = " and ".join(sorted({f"{link.port}/{link.protocol}" for link in links}))
-    what = f"port {ports} is blocked from {abridged(tests, _MOST_LISTED)}: {_CONSEQUENCES[purpose]}"
+    symptom = f"no packet crosses the overlay network ({ports})" if purpose == OVERLAY else f"port {ports} is blocked"
+    what = f"{symptom} from {abridged(tests, _MOST_LISTED)}: {_CONSEQUENCES[purpose]}"
     is_raft = purpose == CLUSTER and any(link.source.is_manager for link in links)
     severity = "error" if is_raft else "warning"
     return Finding(
@@ -147,7 +148,7 @@ def _link_remedy(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | 
         return remedy
     remedy = _opening(links, culprit)
     if links[0].purpose == OVERLAY and culprit and culprit.host:  # a lost ping does not prove a closed port
-        remedy += f". If no firewall is in the way, {renew_endpoints(seen, culprit.host)}"
+        remedy += f". If no firewall is in the way, as after --force-new-cluster, {renew_endpoints(seen, culprit.host)}"
     return remedy
 
 

@@ -69,6 +69,11 @@ def test_a_swarm_is_completed_and_nothing_is_created() -> None:
     assert (answer.result_fields()["first"]["host"], answer.lines) == ("m2", ["m1 will join as a manager"])
 
 
+def test_zero_is_a_zone() -> None:
+    answer = plan({"m1": info("m1", nodes=[node("m1")])}, variables={"m1": {"swarm_zone": 0}})
+    assert "m1: will get labels zone=0" in answer.lines
+
+
 def test_nodes_get_what_they_lack() -> None:
     nodes = [node("m1", labels={"zone": "a", "old": "1"}), node("m2", role="worker"), node("w1", role="worker")]
     infos = {"m1": info("m1", nodes=nodes), "m2": info("m2", "worker"), "w1": info("w1", "worker")}

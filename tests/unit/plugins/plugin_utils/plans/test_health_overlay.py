@@ -118,6 +118,7 @@ def test_a_blocked_port_is_reported_once() -> None:
     infos = converged(m2=[probe("overlay", W1)])
     app(infos, "m2")["paths"][0]["largest"] = 0
     assert named(judge(infos)) == [("overlay_port_blocked", "warning", "w1")]
+    assert "no packet crosses" in str(judge(infos)) and "is blocked" not in str(judge(infos))
 
 
 def test_other_keys_are_reported_even_after_a_restart() -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 from cases import KEY, RED, all_up, members
+from own_plays import write_play
 from simulated_site import Site
 
 pytestmark = pytest.mark.slow
@@ -68,3 +69,12 @@ def test_each_damaged_manager_is_diagnosed_and_none_is_started(site: Site) -> No
         assert f"{name} will not be restarted: its engine would not start: its {kind} is damaged" in output
         assert f"ERROR start_would_lose_data ({name})" in output
     assert "quorate.swarm.repair -e repair_confirmed=true" in output
+
+
+def test_a_reboot_command_of_the_play_is_rendered_for_the_lost_host(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    site.world.stop("m2")
+    variables = {"health_reboot_command": f"touch {site.controller}/cycled-{{{{ inventory_hostname }}}}"}
+    play = write_play(site, "all", roles=["quorate.swarm.health"], vars=variables)
+    run = site.play(play, health_remedy="reboot", health_confirmed=True, swarm_wait_timeout=1)
+    assert [path.name for path in site.controller.glob("cycled-*")] == ["cycled-m2"], run.output

@@ -112,7 +112,8 @@ def host_variables_of_play(settings: Settings) -> dict[str, t.Any]:
     inventory = ansible_internals.raw_host_variables(variables, variables["inventory_hostname"])
     values = {}
     for name in sorted(HOST_VARIABLES.difference(settings.get("swarm_unrelated_variables"))):
-        if name.startswith("swarm_") and variables.get(name) != inventory.get(name):
+        is_given_option = name in options_of(settings.roles[0]) and variables.get(name)
+        if (name.startswith("swarm_") or is_given_option) and variables.get(name) != inventory.get(name):
             try:
                 values[name] = settings.template(variables[name])
             except AnsibleUndefinedVariable:

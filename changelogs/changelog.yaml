@@ -733,6 +733,13 @@ releases:
     release_date: '2026-12-31'
   1.3.0:
     changes:
+      breaking_changes:
+        - roles - the defaults of a role that includes ours, or depends on it, override
+          our defaults of the same name, such as ``backup_keep``. List your own variables
+          in ``swarm_unrelated_variables``.
+        - swarm role - the shared ``swarm_*`` settings have no role defaults, so an
+          unset one is undefined in your own tasks. Read it with ``lookup('quorate.swarm.setting',
+          'swarm_backup_directory')``.
       bugfixes:
         - An engine whose unit sets ``DOCKER_CERT_PATH`` is no longer reported as
           unable to start.

@@ -174,7 +174,9 @@ argument_specs:
         default: []
         version_added: 1.1.0
       swarm_unrelated_variables:
-        description: Your own variables that should be neither reported as misspelt nor taken for deprecated names.
+        description: >-
+          Your own variables, which are not reported as misspelt, taken for deprecated names, or read as options from a
+          wrapper role's defaults.
         type: list
         elements: str
         default: []

@@ -66,10 +66,6 @@ class Killed(Exception):
     """The run ends here, as if its controller had lost its power."""
 
 
-class HostFailed(Exception):
-    """All hosts of the play have ended with a failure."""
-
-
 class _Lenient(Undefined):
     """Undefined values have undefined parts, as in Ansible."""
 
@@ -217,8 +213,8 @@ class Run:
         self.failures: dict[str, str] = {}
         self.lines: list[str] = []
         self.answers: Json = {}
-        with contextlib.suppress(HostFailed):
-            self._role(role, "main", {})
+        self._lost: set[str] = set()  # as unreachable, which no rescue section undoes
+        self._role(role, "main", {})
 
     # Variables
 
@@ -285,11 +281,11 @@ class Run:
     def _task(self, task: Json, scope: Json, hosts: list[str]) -> None:
         """One task on all hosts."""
         if not hosts:
-            raise HostFailed
+            return
         scope = {**scope, "__vars": {**scope.get("__vars", {}), **task.get("vars", {})}}
         once = "run_once" in task and self.template(task["run_once"], self._scoped(hosts[0], scope))
         wanted = hosts[:1] if once and "block" not in task else hosts
-        chosen = [host for host in wanted if "when" not in task or self.holds(task["when"], self._scoped(host, scope))]
+        chosen = [host for host in wanted if self._applies(task, scope, host)]
         if "block" in task:
             self._skip(task, [host for host in wanted if host not in chosen])
             if chosen:
@@ -308,8 +304,7 @@ class Run:
                     rounds.setdefault(json.dumps(item), (item, []))[1].append(host)
             for item, together in rounds.values():
                 inner = {**scope, "__vars": {**scope["__vars"], task["loop_control"]["loop_var"]: item}}
-                with contextlib.suppress(HostFailed):  # the others go on
-                    self._include(name, task[module], inner, [host for host in together if host in self.left])
+                self._include(name, task[module], inner, [host for host in together if host in self.left])
             if "loop" not in task:
                 self._include(name, task[module], scope, chosen)
             return
@@ -322,10 +317,19 @@ class Run:
                     self.known[other][task["register"]] = result
             failed = result.get("failed") and not task.get("ignore_errors")
             lost = result.get("unreachable") and not task.get("ignore_unreachable")
+            if lost:
+                self._lost.add(host)
             if failed or lost:
-                for other in hosts if once else [host]:
+                is_fatal = (once or task.get("any_errors_fatal")) and not task.get("ignore_errors")
+                for other in self.left if is_fatal else [host]:
                     self.failures[other] = f"{task['name']}: {result.get('msg')}"
                     self.left = [left for left in self.left if left != other]
+
+    def _applies(self, task: Json, scope: Json, host: str) -> bool:
+        """Whether a task's condition holds on a host. One that reads the item of a loop is left to that loop."""
+        if "when" not in task or ("loop" in task and task["loop_control"]["loop_var"] in str(task["when"])):
+            return True
+        return self.holds(task["when"], self._scoped(host, scope))
 
     def _skip(self, block: Json, hosts: list[str]) -> None:
         """The tasks of a block inherit its condition, and register that they were skipped."""
@@ -341,12 +345,12 @@ class Run:
         for_all: Json = {
             key: task[key] for key in ("delegate_to", "run_once", "ignore_errors", "ignore_unreachable") if key in task
         }
-        with contextlib.suppress(HostFailed):
-            self._tasks([{**for_all, **inner} for inner in task["block"]], scope, hosts)
+        self._tasks([{**for_all, **inner} for inner in task["block"]], scope, hosts)
+        hosts = [host for host in hosts if host not in self._lost]
         failed = [host for host in hosts if host in self.failures and host not in before]
         if failed and "rescue" in task:
             for host in failed:
-                self.known[host]["ansible_failed_result"] = {"msg": self.failures.pop(host)}
+                self.known[host]["ansible_failed_result"] = {"failed": True, "msg": self.failures.pop(host)}
                 self.left = [each for each in self.hosts if each in (*self.left, host)]
             self._tasks(task["rescue"], scope, failed)
         if "always" in task:
@@ -392,14 +396,15 @@ class Run:
         results = []
         for item in self.template(task["loop"], variables) or []:
             inner = self._scoped(host, scope, **{variable: item})
+            result = {"skipped": True, "changed": False}
             if self.holds(task.get("when", True), inner):
                 result = self._until(task, name, args, inner, host)
-                results.append({**result, variable: item, "ansible_loop_var": variable})
-        bad = next((result for result in results if result.get("failed")), {})
+            results.append({**result, variable: item, "ansible_loop_var": variable})
+        bad = next((result for result in results if result.get("failed") or result.get("unreachable")), {})
         return {
             "results": results,
             "changed": any(map(json_changed, results)),
-            **{key: bad[key] for key in ("failed", "msg") if key in bad},
+            **{key: bad[key] for key in ("failed", "unreachable", "msg") if key in bad},
         }
 
     def _until(self, task: Json, name: str, args: Json, variables: Json, host: str) -> Json:
@@ -407,6 +412,8 @@ class Run:
         result: Json = {}
         for dummy in range(2 if "until" in task else 1):
             result = self._call(task, name, args, variables, host)
+            if result.get("unreachable"):
+                return result
             seen = {**variables, task.get("register", "__result"): result}
             if "failed_when" in task:
                 result["failed"] = self.holds(task["failed_when"], seen)

@@ -199,6 +199,8 @@ def remove_points(
 
 def _last_copies(catalog: Catalog, listing: RepositoryListing, ids: t.Container[str]) -> t.Iterator[str]:
     judgement = read_judgement(catalog, listing.points)
+    if judgement.review.unread:
+        yield f"the copies in the remaining points may not be good. {' '.join(judgement.review.unread)}"
     remaining = SoundPoints(catalog, listing, (other for other in listing.points if other.id not in ids), judgement)
     others = set(remaining.contents.values())
     seen = {_kind(other, judgement) for other in remaining.contents}

@@ -54,11 +54,11 @@ class DamageCheck:
     def recorded(self) -> RepositoryDamage:
         """The findings of the last check. An unreadable record is ignored."""
         try:
-            return self._read_record()
+            return self.read_record()
         except SwarmError:
             return RepositoryDamage()
 
-    def _read_record(self) -> RepositoryDamage:
+    def read_record(self) -> RepositoryDamage:
         """The record; empty if there is none or it is damaged. Raises SwarmError if its content is unknown."""
         if not self._records:
             return RepositoryDamage()
@@ -82,7 +82,7 @@ class DamageCheck:
 
         `read_errors` is what a check that read the packs has printed. Those that it names are read again.
         """
-        before = self._read_record()
+        before = self.read_record()
         if before or read_errors:
             losses = find_losses(self._volumes, read_errors, before.corrupt_packs)
         else:

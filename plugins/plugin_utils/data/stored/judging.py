@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import ARCHIVE, Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, run_concurrently
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import RepositoryDamage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
 
@@ -28,9 +29,9 @@ def read_judgement(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Judgeme
     """
     if not listed:
         return Judgement()
-    review, damage = run_concurrently(
-        lambda: read_review(catalog, listed), DamageCheck(catalog.repository, catalog.last_listing).recorded
-    )
+    unread: list[str] = []
+    review, damage = run_concurrently(lambda: read_review(catalog, listed), lambda: _damage(catalog, unread))
+    review = dataclasses.replace(review, unread=[*review.unread, *unread])
     return Judgement(review, damage.by_point(listed[0].cluster_id))
 
 
@@ -50,6 +51,14 @@ def _note(subject: str, error: SwarmError, unread: list[str]) -> None:
     """Unless a skipped record is damaged for good, it may say that some copy must be kept."""
     if not (isinstance(error, BadArchive) or shows_damage(error)):
         unread.append(f"{subject} cannot be read: {error}")
+
+
+def _damage(catalog: Catalog, unread: list[str]) -> RepositoryDamage:
+    try:
+        return DamageCheck(catalog.repository, catalog.last_listing).read_record()
+    except SwarmError as error:
+        _note("The damage record", error, unread)
+        return RepositoryDamage()
 
 
 def _verified(catalog: Catalog, cluster_id: str, unread: list[str]) -> list[Verified]:

@@ -260,6 +260,22 @@ def test_an_id_that_two_swarms_have_is_removed_only_from_the_chosen_swarm(swarm)
     assert [each.cluster_id for each in swarm.catalog().listed()] == ["green"]
 
 
+def test_an_unread_damage_record_does_not_pass_the_remaining_copies_as_good(swarm, monkeypatch):
+    older = back_up(swarm, 2)[0]
+    assert not pruning.remove_points(swarm.catalog(), [older], [], check_mode=True).last_copies
+    record = swarm.points.add(["quorate-swarm-damage", "version=1", "serial=1"], {})
+    read = swarm.points.read
+
+    def read_all_but_the_record(words):
+        if record in words:
+            raise Refused("read a snapshot", "connection reset by peer")
+        return read(words)
+
+    monkeypatch.setattr(swarm.points, "read", read_all_but_the_record)
+    (warning,) = pruning.remove_points(swarm.catalog(), [older], [], check_mode=True).last_copies
+    assert "may not be good" in warning and "connection reset by peer" in warning
+
+
 def test_a_point_that_cannot_be_read_hides_no_warning_about_a_last_copy(swarm):
     whole, damaged = swarm.back_up().point.id, swarm.back_up("wiki").point.id
     list(swarm.points.stored.values())[-1]["files"]["manifest.json"] = b"{"

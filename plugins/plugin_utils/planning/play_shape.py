@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import ENTRY, Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
 
 #: These report on the archives of each host, so several hosts cannot share a delegate.
 _READING_OWN_ARCHIVES = frozenset({"copy_archive", "verify_backup"})
@@ -42,6 +43,17 @@ def check_keywords(settings: Settings, *, run_once: bool, delegate: str | None) 
         cause = f"with {keywords}, Ansible would pass off the state of one host as that of another"
         remedy = f"Remove {keywords}, and name the swarm's hosts in 'hosts'. The role chooses among them itself"
         raise Refused(attempted, cause, remedy)
+
+
+def check_ignored_errors(settings: Settings) -> None:
+    """Raise Refused if a role that has inherited ignore_errors is confirmed, and so takes destructive steps."""
+    role = settings.roles[0]
+    variable = f"{role}_confirmed"
+    is_confirmed = spec_of(variable) and boolean(settings.get(variable), strict=False)
+    if is_confirmed and not settings.variables["ansible_check_mode"]:
+        cause = "with 'ignore_errors', Ansible would go on after a safety check has failed"
+        remedy = "Remove 'ignore_errors'. To continue the play after a failure, put the role in a block with 'rescue'"
+        raise Refused(f"run the role {role}", cause, remedy)
 
 
 @dataclasses.dataclass(frozen=True)

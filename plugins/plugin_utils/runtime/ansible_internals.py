@@ -17,6 +17,7 @@ import traceback
 import typing as t
 
 from ansible.errors import AnsibleFileNotFound, AnsibleUndefinedVariable
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.connection import ConnectionBase
 from ansible.plugins.loader import strategy_loader
 from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
@@ -106,6 +107,11 @@ def has_rescue(task: t.Any) -> bool:
     while parent is not None and not getattr(parent, "rescue", None):
         parent = parent._parent
     return parent is not None
+
+
+def inherits_ignore_errors(plugin: t.Any) -> bool:
+    """Whether the task would ignore errors if it did not set that keyword itself."""
+    return bool(boolean(plugin._templar.template(plugin._task._parent.ignore_errors or False), strict=False))
 
 
 def play_handlers(task: t.Any) -> list[t.Any]:

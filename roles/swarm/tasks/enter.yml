@@ -57,3 +57,4 @@
 - name: Check the role's keywords and options
   quorate.swarm.swarm_entry:
   register: __swarm_entry
+  ignore_errors: false # a refusal ends the role, whatever the play says

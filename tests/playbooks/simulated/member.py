@@ -31,6 +31,8 @@ def swarm_member(call: Call) -> Json:
     world, host, options = call.world, call.host, call.options
     wanted, state = options["state"], world.state(call.name)
     previous, changed, quarantine = host["node"], False, None
+    if options["join_token"] == "":
+        raise Failed(f"Could not make this host a {wanted}: join_token is empty.")
     if options["rejoin"] and host["cluster"] in ("", options["cluster_id"]):
         if not world.has_quorum(options["cluster_id"]):
             raise Failed("Could not rejoin: this host reaches no manager.")

@@ -54,7 +54,11 @@ def test_a_swarm_without_data_comes_back_from_its_secondary_repository(scene, mo
         assert not scene.back_up(day, far, swarm_require_readiness=True).failures
     assert (stored_days(scene, "repository"), stored_days(scene, "far")) == ([2, 3], [3])
     verified = verify(scene.site, scene.options, monkeypatch, {})
-    listed = Run(scene.site.world, "list_backups", {**scene.options, "swarm_backup_directory": "/var/backups/swarm"})
+    for host in scene.site.world.hosts.values():
+        host["unreachable"] = "it is off"
+    listed = Run(scene.site.world, "list_backups", scene.options)
+    for host in scene.site.world.hosts.values():
+        host["unreachable"] = ""
     for run in (verified, listed):
         assert not run.failures
         assert stored_points(scene, "far")[0] in output_of(run)

@@ -264,7 +264,7 @@ def outcome(infos: Json, nodes: list[Json], joined: Json | None = None, before=N
     swarm.update({kind: [] for kind in ("services", "networks", "secrets", "configs")})
     swarm["quorum"] = {"reachable": 1, "managers": 1, "majority": 1, "can_lose": 0, "reasons": []}
     decided = {
-        "through": {"host": "m1"},
+        "through": {"host": "m1", "cluster_id": "blue"},
         "joining": {host: {} for host in joined or ()},
         "kept_out": {"m8": "it is kept out"},
     }

@@ -13,8 +13,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor, Signal
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import OPERATIONS, failure_reason
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import (
+    OPERATIONS,
+    failure_reason,
+    good_hosts,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import (
+    UNREADABLE,
     VARIABLE,
     host_variables,
     urls_of,
@@ -41,23 +46,25 @@ class ActionModule(ActionBase):
             return result
         operation = args["operation"]
         settings = CompatSettings.of(self, task_vars)
-        try:
-            found = urls_of(settings, self._loader)
-        except SwarmError as error:
-            return {**result, "warnings": [str(error)]}
-        signal = Signal.SUCCESS
-        message = f"{operation} succeeded"
-        if reason := failure_reason(operation, host_variables(settings), task_vars["ansible_play_hosts"]):
-            signal = Signal.FAILURE
-            message = f"{operation} failed: {reason}"
-        elif operation == "verify_backup" and found.are_shared:
-            signal = Signal.LOG
-        warnings = []
-        for url in found.urls:
+        found = urls_of(settings)
+        variables = host_variables(settings)
+        reason = failure_reason(operation, variables, task_vars["ansible_play_hosts"])
+        succeeded = good_hosts(operation, variables)
+        warnings = [] if found.is_complete else [str(UNREADABLE)]
+        lines = set()
+        for url, hosts in sorted(found.urls.items()):
+            signal = Signal.SUCCESS
+            message = f"{operation} succeeded"
+            if reason and not succeeded.issuperset(hosts):
+                signal = Signal.FAILURE
+                message = f"{operation} failed: {reason}"
+            elif operation == "verify_backup" and found.are_shared:
+                signal = Signal.LOG
             try:
                 Monitor.parse(url).send(signal, message)
+                lines.add(_LINES[signal])
             except SwarmError as error:
                 warnings.append(str(error))
-        if found.urls and not warnings:
-            self._display.display(f"  {_LINES[signal]}")
+        for line in () if warnings else sorted(lines):
+            self._display.display(f"  {line}")
         return {**result, "warnings": warnings}

@@ -12,7 +12,6 @@ import typing as t
 
 from ansible import context
 from ansible.errors import AnsibleActionFail, AnsibleLookupError
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
@@ -40,19 +39,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
     RawResult,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import PlannerPhase, Scope, short_name
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_settings import for_subject, read_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import Attendance
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import warn_of_manager_settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import (
-    escrow_refusal,
-    warn_of_volatile_output,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import BORROWED, Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
     SHARED_ROLE,
-    options_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import (
     check_extra_vars,
@@ -64,6 +58,8 @@ ARGUMENTS: Json = {
     "phase": {"type": "str", "default": "plan"},
     "seen": {"type": "list", "elements": "str", "default": []},
 }
+#: Set by a role that includes another for some of its swarms only.
+ONLY_HOSTS = "__swarm_only_hosts"
 PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.plans"
 COMPAT = "ansible_collections.quorate.swarm.plugins.plugin_utils.compat"
 
@@ -96,10 +92,8 @@ class ActionModule(ActionBase):
         attendance = Attendance.of(settings) if phase.scope is Scope.PLAY else Attendance()
         advice = ""
         try:
-            warn_of_volatile_output(settings, operation)
             play = self._play(args, phase, settings, attendance)
-            if phase.scope is Scope.PLAY:
-                warn_of_manager_settings(settings, play.hosts)
+            if phase.scope is Scope.PLAY and ONLY_HOSTS not in task_vars:
                 advice = attendance.check_managers(settings, play.hosts)
             play.command = "" if commands.is_job else repeated_command(context.CLIARGS, commands.access_options())
             if SUMMARY_IS_ACTIVE.is_set():
@@ -110,6 +104,8 @@ class ActionModule(ActionBase):
         except SwarmError as error:
             refusal = {**failure(error), "msg": f"{error}\n{advice}".rstrip()}
             return {**result, **commands.complete_result(refusal)}
+        if play.settings and play.settings.borrowed:
+            result[BORROWED] = {"run": settings.run, "hosts": play.settings.borrowed}
         if plan.failures and advice:
             plan.failures = [*plan.failures, advice]
         shown = present(operation, plan, play, no_log=bool(self._task.no_log))
@@ -134,18 +130,21 @@ class ActionModule(ActionBase):
     def _play(self, args: Json, phase: PlannerPhase, settings: Settings, attendance: Attendance) -> Play:
         operation = args["operation"]
         task_vars = settings.variables
-        options = _options(operation, phase.settings, settings)
         delegates = delegation.requested(operation, task_vars)
         hosts = self._hosts(operation, phase.scope, task_vars, has_delegates=bool(delegates))
         hosts = [host for host in hosts if host not in attendance.skipped]
+        if phase.scope is Scope.PLAY and ONLY_HOSTS in task_vars:
+            wanted = set(settings.template(task_vars[ONLY_HOSTS]))
+            hosts = [host for host in hosts if host in wanted]
         described = [*hosts, *delegates]
         if phase.scope is Scope.DELEGATING_HOST:
-            described += task_vars["groups"].get(options["swarm_managers_group"], ())
+            described += task_vars["groups"].get(settings.get("swarm_managers_group"), ())
         # Do not render the variables: a host's results are data, and never a template.
         variables = {host: ansible_internals.raw_host_variables(task_vars, host) for host in described}
         warn_of_misspellings(settings, set(task_vars).union(*variables.values()))
         # A host that has dropped out may still have the results of an earlier role.
         of_hosts = {host: {} if host in attendance.dropped else variables[host] for host in hosts}
+        play_settings = read_settings(operation, phase, settings, {host: variables[host] for host in hosts})
         if args["seen"]:  # it replaces the declaration, and what it leaves out reads as skipped
             names = args["seen"]
             ignored = None
@@ -154,21 +153,22 @@ class ActionModule(ActionBase):
             ignored = {short_name(operation, name) for name in phase.ignored}
             if missing := [name for name in phase.required if not _is_set_on_any_host(name, of_hosts)]:
                 raise MissingInput(f"run the phase {args['phase']} of {operation}", missing)
-        return Play(
+        play = Play(
             hosts=[*hosts, *delegates],
             delegates=delegates,
             dropped=[host for host in attendance.without_steps(operation) if host not in delegates],
             groups=task_vars["groups"],
-            options=options,
-            task_results={
-                short_name(operation, name): _results(operation, name, of_hosts, delegates) for name in names
-            },
+            options={},
+            task_results=_results(operation, names, of_hosts, delegates),
             ignored=ignored,
             variables={host: self._of_inventory(known, settings) for host, known in variables.items()},
             check=bool(self._task.check_mode),
             now=time.time(),
-            escrow_refusal=escrow_refusal(settings),
-        )
+            settings=play_settings,
+        ).for_hosts(hosts)
+        if phase.subject is None:
+            return play
+        return for_subject(play, phase.subject, _results(operation, phase.subject.inputs, of_hosts, delegates))
 
     def _hosts(
         self, operation: str, scope: Scope, task_vars: t.Mapping[str, t.Any], *, has_delegates: bool
@@ -194,7 +194,7 @@ class ActionModule(ActionBase):
     def _of_inventory(self, known: Json, settings: Settings) -> Json:
         """The inventory variables of a host that planners read."""
         templar = Templar(loader=self._loader, variables=known)
-        of_host = dataclasses.replace(settings, variables=known, template=templar.template)
+        of_host = dataclasses.replace(settings, variables=known, template=templar.template, borrows=False)
         return {name: of_host.get(name) for name in HOST_VARIABLES if of_host.is_given(name)}
 
 
@@ -218,32 +218,18 @@ def find_phase(operation: str, name: str) -> PlannerPhase:
 
 
 def _results(
-    operation: str, name: str, variables: t.Mapping[str, Json], delegates: t.Sequence[str]
-) -> dict[str, RawResult]:
-    """The result that each host has registered under a name, without the hosts that skipped the task."""
-    results = {host: known.get(name, NO_ANSWER) for host, known in variables.items()}
-    results.update(delegation.answers(short_name(operation, name), variables.values(), delegates))
-    return {host: result for host, result in results.items() if not result.get("skipped")}
+    operation: str, names: t.Iterable[str], variables: t.Mapping[str, Json], delegates: t.Sequence[str]
+) -> dict[str, dict[str, RawResult]]:
+    """The results that the hosts have registered, by short name and host, without the hosts that skipped a task."""
+    by_name = {}
+    for name in names:
+        results = {host: known.get(name, NO_ANSWER) for host, known in variables.items()}
+        results.update(delegation.answers(short_name(operation, name), variables.values(), delegates))
+        by_name[short_name(operation, name)] = {
+            host: result for host, result in results.items() if not result.get("skipped")
+        }
+    return by_name
 
 
 def _is_set_on_any_host(name: str, of_hosts: t.Mapping[str, t.Container[str]]) -> bool:
     return any(name in variables for variables in of_hosts.values())
-
-
-def _options(operation: str, site_entry_points: t.Sequence[str], settings: Settings) -> Json:
-    """The variables of the operation and of the site, with the types that their documentation gives them.
-
-    Some shared variables are read only for the operations that need them, because they may be in a vault. Keys are
-    never read.
-    """
-    options: Json = {}
-    for role, entry_points in ((SHARED_ROLE, ("main", *site_entry_points)), (operation, ("main",))):
-        known = {name: option for name, option in options_of(role, *entry_points).items() if not option.get("no_log")}
-        values = {name: settings.get(name) for name in known}
-        given = {name: value for name, value in values.items() if value is not None}
-        checked = ArgumentSpecValidator(known).validate(given)
-        if checked.error_messages:
-            raise AnsibleActionFail(f"Could not plan {operation}: {'; '.join(checked.error_messages)}.")
-        prefix = "" if role == SHARED_ROLE else f"{role}_"
-        options.update((name.removeprefix(prefix), value) for name, value in checked.validated_parameters.items())
-    return options

@@ -70,6 +70,11 @@ already_printed:
   returned: when the task fails and there are such lines
   type: list
   elements: int
+borrowed_settings:
+  description: The settings that the later tasks of a host take from other hosts. Its structure may change in any release.
+  returned: when the hosts of the play have different settings
+  type: dict
+  version_added: 1.4.0
 confirmation_required:
   description: All checks passed, and the task failed only because the operation is not confirmed.
   returned: when the operation is not confirmed

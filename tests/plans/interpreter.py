@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import ast
 import contextlib
+import dataclasses
 import functools
 import hashlib
 import importlib
@@ -554,11 +555,18 @@ def no_run(*dummy: Any, **more: Any) -> Json:
     return {}
 
 
+def for_host(settings: Settings, host: str) -> Settings:
+    """Instead of Settings.for_host, which asks Ansible. No host has inventory settings of its own here."""
+    return dataclasses.replace(settings, variables={**settings.variables, "inventory_hostname": host}, borrows=False)
+
+
 @contextlib.contextmanager
 def simulated_controller() -> Iterator[None]:
     """Replace what the plugins need from Ansible and restic. Every Run must take place inside this block."""
     # scrypt would take longer than all the rest of a run.
     password = property(lambda self: f"derived from {self.password}")
     quick_password = mock.patch.object(Repository, "node_password", password)
-    with mock.patch.object(ActionBase, "run", no_run), restic.installed(), quick_password:
+    with mock.patch.object(ActionBase, "run", no_run), restic.installed(), quick_password, mock.patch.object(
+        Settings, "for_host", for_host
+    ):
         yield

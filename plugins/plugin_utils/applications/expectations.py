@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workl
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 
 
-def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: bool) -> Expected:
+def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: t.Callable[[Play], bool]) -> Expected:
     """Expect the swarms of these nodes to work as before, but for the tasks that have nowhere to go.
 
     Only the module that drains knows whether the other nodes have room, so `allow_stranded` excuses all that had to move.
@@ -26,8 +26,9 @@ def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: bool
         if not own:
             continue
         cluster_ids.append(swarm.cluster_id)
-        impact = impact_of(workloads_of(play, swarm.view, swarm.infos.values()), own, Event.DRAIN)
-        for effect in impact.effects if allow_stranded else impact.stranded:
+        of_swarm = play.for_hosts(swarm.infos)
+        impact = impact_of(workloads_of(of_swarm, swarm.view, swarm.infos.values()), own, Event.DRAIN)
+        for effect in impact.effects if allow_stranded(of_swarm) else impact.stranded:
             excused[effect.service] = "it has lost its node, as planned"
     return Expected(swarms=cluster_ids, excused_services=excused)
 

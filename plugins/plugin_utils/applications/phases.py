@@ -39,6 +39,7 @@ class Wait:
     ended_tasks: list[str]
     restarts: list[Restart] = dataclasses.field(default_factory=list)  #: done before the wait
     unstartable: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the eligible nodes, by service ID
+    seconds: int = _PATIENCE
 
 
 @dataclasses.dataclass(frozen=True)
@@ -119,7 +120,7 @@ def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPla
             if wait := _wait_for(comparison):
                 waits[str(comparison.now.swarm.host)] = wait
         if waits:
-            seconds = play.shared.swarm_wait_timeout or _PATIENCE
+            seconds = max(wait.seconds for wait in waits.values())
             awaits_overlay = any(compared.fails_by_network() for compared in comparisons.values())
             return ApplicationsPlan(
                 steps=waits,
@@ -142,7 +143,7 @@ def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPla
 
 def _observations(play: Play, infos: HostInfos, expected: Expected) -> dict[str, Observation]:
     return {
-        swarm.cluster_id: Observation(play, swarm)
+        swarm.cluster_id: Observation(play.for_hosts(swarm.infos), swarm)
         for swarm in swarms_of(infos)
         if expected.swarms is None or swarm.cluster_id in expected.swarms
     }
@@ -174,7 +175,9 @@ def _wait_for(comparison: ApplicationComparison) -> Wait | None:
         for service_id, spec in comparison.now.specs.items()
         if spec["Name"] in comparison.expected.unstartable
     }
-    return Wait(sorted(services), [task.id for task in tasks.ended_unnoticed(comparison.now)], restarts, unstartable)
+    ended = [task.id for task in tasks.ended_unnoticed(comparison.now)]
+    seconds = comparison.now.play.shared.swarm_wait_timeout or _PATIENCE
+    return Wait(sorted(services), ended, restarts, unstartable, seconds)
 
 
 def _restart_lines(waits: t.Iterable[Wait], observations: t.Iterable[Observation]) -> list[str]:

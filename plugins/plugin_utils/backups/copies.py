@@ -103,13 +103,40 @@ def local_path(options: t.Mapping[str, t.Any]) -> str:
 
 def copy_plan(play: Play) -> list[CopyDestination]:
     """Return the destinations in swarm_copies. Raises Refused if an entry is invalid."""
+    if not play.shared.swarm_copies:
+        return []
     hosts = ("", "localhost", *play.groups["all"])
     plan = [_destination(number, copy, hosts) for number, copy in enumerate(play.shared.swarm_copies)]
     targets = [entry.target for entry in plan]
     for target in targets:
         if targets.count(target) > 1:
             raise Refused("validate swarm_copies", f"{target} is named twice", "List each destination once")
+    wishes = [own.values["swarm_copies"] for own in play.chosen.hosts.values()] if play.chosen else []
+    for copies in wishes:
+        if copies != play.shared.swarm_copies:
+            plan = [_encrypted_as_in(copies, entry, play.shared.swarm_copies[entry.place]) for entry in plan]
     return plan
+
+
+def _encrypted_as_in(others: t.Sequence[t.Any], destination: CopyDestination, copy: t.Any) -> CopyDestination:
+    """Give an unencrypted directory the recipients that another host of the swarm has in its swarm_copies.
+
+    If that host lists the same directory, only this entry counts.
+    """
+    own = parse_copy_entry(copy)
+    if destination.recipients or "directory" not in own:
+        return destination
+    entries = [parse_copy_entry(entry) for entry in others]
+    same = [
+        entry for entry in entries if (entry.get("host"), entry.get("directory")) == (own["host"], own["directory"])
+    ]
+    recipients = [str(key) for entry in same or entries for key in parse_list(entry.get("recipients"))]
+    if not all(map(_RECIPIENT.fullmatch, recipients)):
+        cause = "another host of the swarm has a recipient that is not a public key"
+        raise Refused(
+            "validate swarm_copies", cause, "Give the line that age-keygen -y prints, never the identity itself"
+        )
+    return dataclasses.replace(destination, recipients=list(dict.fromkeys(recipients)))
 
 
 def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> CopyDestination:

@@ -8,8 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics_places import ReportWithMetrics
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,11 +44,11 @@ class BackupStats:
 
 
 @dataclasses.dataclass(kw_only=True)
-class BackupReport(Plan):
+class BackupReport(ReportWithMetrics):
     """The variable `backup_result`."""
 
     stats: BackupStats | None = None
     good: bool
     swarms: list[SwarmBackup]
     retry: list[str]  #: the hosts to which another run can be limited
-    metrics: list[MetricsFile] = dataclasses.field(default_factory=list)
+    good_hosts: list[str] = dataclasses.field(default_factory=list)  #: the hosts of the swarms without any failure

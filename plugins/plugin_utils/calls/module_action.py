@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import abc
 import contextlib
+import dataclasses
 import functools
 import re
 import typing as t
@@ -36,6 +37,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 
 #: Seconds for the connection, a slow sudo and the start of Python on a busy host, added to the wait of swarm_info.
 _SPARE = 60
+#: Set by a task that runs once for several swarms, and needs the settings of the host to which it is delegated.
+_AS_DELEGATE = "__swarm_as_delegate"
 
 
 class ModuleAction(ActionBase):
@@ -48,6 +51,8 @@ class ModuleAction(ActionBase):
         disable_become_on_controller(self, task_vars)
         try:
             settings = self._settings(task_vars)
+            if task_vars.get(_AS_DELEGATE):
+                settings = dataclasses.replace(settings.for_host(self._task.delegate_to), borrows=True)
             result = run_guarded(self._task, settings, functools.partial(self._run_with_settings, settings, task_vars))
         except SwarmError as error:
             result = failure(error)

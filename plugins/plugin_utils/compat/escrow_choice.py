@@ -28,6 +28,7 @@ _ROLES = Path(__file__).resolve().parents[3] / "roles"
 
 def escrow_of_task(action: t.Any, settings: Settings) -> Escrow | None:
     """Return the escrow for an action plugin, or None. Raises BadEscrow if several are set, or a key would be lost."""
+    settings = settings.owner_of(*STORES)
     variables = {**escrow_variables(settings), _TASK_FILE: settings.template(settings.variables.get(_TASK_FILE))}
     if only_store(variables, (*STORES, _TASK_FILE)) != _TASK_FILE:
         return escrow_of(variables, ansible_internals.vault_secrets(action), escrow_refusal(settings))

@@ -31,9 +31,9 @@ def listed_archives(outcome: Outcome[BackupInfo]) -> list[ArchiveInfo]:
 
 def stored_archives(play: Play) -> list[Archive]:
     """The good archives of all swarms, each with the host that has it."""
-    archives_on = play.options_for(HealthOptions).archives_on
     archives = []
     for host, outcome in play.outcomes("archives", BackupInfo).items():
+        archives_on = play.for_host(host).options_for(HealthOptions).archives_on
         for archive in listed_archives(outcome):
             if archive.good and archive.manifest:
                 archives.append(Archive(archives_on or host, archive.path, archive.manifest))

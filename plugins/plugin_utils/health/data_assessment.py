@@ -16,7 +16,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_t
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem, SwarmData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import play_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import with_findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import data_backups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
@@ -33,26 +32,24 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
 
 
-def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHealth:
+def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: str) -> SwarmHealth:
     """Add the findings about data backups. `swarm` describes the hosts' data; it is None if no manager has answered."""
-    status = play.outcome("backups", BackupStatus)
+    status = play.outcome("backups", BackupStatus, reader)
     backups = status.value.swarms[health.cluster_id] if status.value else SwarmBackups([], [], status.cause)
     data = _of_repository(backups, play.now)
     options = play.options_for(HealthOptions)
     earlier = list(counting_archive_of(data.archive_point, health, limit=options.backup_hours, now=play.now))
     unprotected: list[DataItem] = []
     findings: list[Finding] = []
-    own = play
     try:
         if swarm is None or not swarm.host:
             raise Refused("list the volumes", "no manager with a leader has answered")
-        own = play_for(play, swarm)[0]
-        held = SwarmData(own, swarm)
+        held = SwarmData(play, swarm)
         if backups.points:
             earlier = [with_saved_image(finding, held.services, backups.points[0]) for finding in earlier]
             tags = MovedTags(held, backups.points[0])
             earlier = [with_moved_tag(finding, tags) for finding in earlier]
-        selection = DataSelection(held, own.shared)
+        selection = DataSelection(held, play.shared)
         findings += data_backups.check_lost(LedgerComparison(selection, ledger_of(backups.points), [], "").lost)
         data = dataclasses.replace(data, volumes=volumes_of(selection, backups))
         unprotected = selection.unprotected_bind_mounts
@@ -65,7 +62,7 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None) -> SwarmHe
     unknown = Readiness(health.cluster_id, problem=backups.problem or "there is no recovery point")
     readiness = (backups.readiness or unknown).accepting(play.shared.swarm_accepted_findings)
     findings += [
-        *data_backups.check_readiness(readiness, is_required=own.shared.swarm_require_readiness),
+        *data_backups.check_readiness(readiness, is_required=play.shared.swarm_require_readiness),
         *data_backups.check_repository(data),
         *data_backups.check_copies(backups),
         *data_backups.check_verifications(data, accepted, health.host or ""),

@@ -177,5 +177,5 @@ class Troubles:
         remedy = f"Do not start or restart Docker, and do not reboot the host, until {CANNOT_START} is fixed"
         if self.infos[host].state != "daemon_down":  # stopping the socket would stop the engine
             return remedy
-        stop = f"systemctl stop {self.play.shared.swarm_engine_service or 'docker'}.socket"
+        stop = f"systemctl stop {self.play.for_host(host).shared.swarm_engine_service or 'docker'}.socket"
         return f"{remedy}. Any docker command starts the engine unless you run: {ad_hoc_command(host, stop)}"

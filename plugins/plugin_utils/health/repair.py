@@ -115,8 +115,10 @@ def _step(
     actor: str,
     replacement: str,
 ) -> RepairStep:
-    options = play.options_for(HealthOptions)
-    command = str(play.inventory(member.host).health_reboot_command or options.reboot_command)
+    command = str(
+        play.inventory(member.host).health_reboot_command
+        or play.for_host(member.host or actor).options_for(HealthOptions).reboot_command
+    )
     timeout = play.shared.swarm_wait_timeout or _DEFAULT_TIMEOUT
     awaits_manager = member.is_manager and remedy != "replace"
     return RepairStep(

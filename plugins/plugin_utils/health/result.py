@@ -17,8 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow impor
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics_places import ReportWithMetrics
 
 
 @dataclasses.dataclass(frozen=True)
@@ -200,11 +199,15 @@ class HealthStats:
     failures: list[str]
 
 
+def hosts_in(swarm: SwarmHealth) -> list[str]:
+    """Return the hosts of the play that belong to a swarm."""
+    return [member.host for member in swarm.members if member.host]
+
+
 @dataclasses.dataclass(kw_only=True)
-class HealthResult(Plan):
+class HealthResult(ReportWithMetrics):
     swarms: list[SwarmHealth]
     others: list[StrayHost]
     worst: str | None  #: the highest severity; None without findings
     unsettled: list[str]  #: why the result may still change by itself
-    metrics: list[MetricsFile]  #: empty unless swarm_metrics_directory is set
     stats: HealthStats | None = None

@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import voter_in_place_of
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry, EscrowResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyFacts, UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
@@ -81,22 +82,44 @@ class Rotation:
         return f"{verified}; {older} retired" if older else verified
 
 
-def new_rotations(infos: HostInfos, options: RotateUnlockKeyOptions) -> list[Rotation]:
+def new_rotations(infos: HostInfos, options_of: t.Callable[[Swarm], RotateUnlockKeyOptions]) -> list[Rotation]:
     """Return a rotation for each selected swarm, with the managers that take part."""
-    rotations = [Rotation(swarm) for swarm in swarms_of(infos) if not options.only or swarm.cluster_id in options.only]
-    for rotation in rotations:
-        rotation.problem = rotation.swarm.problem or _select_managers(rotation, options.missing_managers)
+    rotations = []
+    for swarm in swarms_of(infos):
+        options = options_of(swarm)
+        if not options.only or swarm.cluster_id in options.only:
+            rotation = Rotation(swarm)
+            rotation.problem = swarm.problem or _select_managers(rotation, options.missing_managers)
+            rotations.append(rotation)
     return rotations
 
 
+def require_escrow(play: Play, attempted: str) -> None:
+    """Raise Refused unless an escrow can take a new key."""
+    if not play.has_escrow:
+        raise Refused(attempted, "there is no escrow to store the key", "Set swarm_escrow_file or swarm_escrow_program")
+    if play.escrow_refusal:
+        raise play.escrow_refusal
+
+
 def rotations_of(play: Play) -> list[Rotation]:
-    """Return the rotations with all results so far. Each step returns a problem, or an empty string."""
-    rotations = new_rotations(play.infos, play.options_for(RotateUnlockKeyOptions))
+    """Return the rotations with all results so far. Each step returns a problem, or an empty string.
+
+    Unusable settings are a problem of their swarm, or raise Refused if it is the only one.
+    """
+    rotations = new_rotations(play.infos, lambda swarm: play.for_hosts(swarm.infos).options_for(RotateUnlockKeyOptions))
+    for rotation in rotations:
+        try:
+            require_escrow(play.adopt_settings(rotation.swarm.infos, must_agree=True), "rotate the unlock key")
+        except Refused as error:
+            if len(rotations) == 1:
+                raise
+            rotation.problem = str(error)
     if play.has_result("before"):
         for rotation in rotations:
             for step in (_record_initial_key, _record_change, _check_escrow_writes, _check_verification):
                 if not rotation.problem:
-                    rotation.problem = step(rotation, play)
+                    rotation.problem = step(rotation, play.for_hosts(rotation.swarm.infos))
     return rotations
 
 

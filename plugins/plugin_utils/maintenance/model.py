@@ -38,19 +38,21 @@ class MaintenanceStep:
     engine_packages: list[str]  #: the packages of the new engine
     fetch: list[str]  #: the command that downloads the packages
     reboot: Reboot
+    work: str  #: a short description of the work, stored in a node label
 
 
 @dataclasses.dataclass(kw_only=True)
 class MaintainPlan(Plan):
     run: str  #: the start time, which also identifies the run in node labels
-    work: str  #: a short description of the work, stored in a node label
     turns: dict[str, dict[str, list[int]]]  #: by turn and host, the rounds up to and including the host's own
     #: Likewise the rounds that a host attends. A manager attends all of its swarm, to check the applications after each.
     attends: dict[str, dict[str, list[int]]] = dataclasses.field(default_factory=lambda: {turn: {} for turn in TURNS})
     nodes: dict[str, MaintenanceStep] = dataclasses.field(default_factory=dict)  #: by host
     managers: list[str] = dataclasses.field(default_factory=list)  #: the hosts that list the nodes at the end
     left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each skipped swarm or host
-    fresh: bool = False  #: whether a node is due that no earlier run has begun
+    swarms: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the hosts, by cluster ID
+    #: The hosts of the swarms in which a node is due that no earlier run has begun.
+    fresh: list[str] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -109,4 +111,4 @@ class CleanupPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class MaintainReport(Plan):
-    rebalance: bool = False  #: whether to rebalance the services now
+    rebalance: list[str] = dataclasses.field(default_factory=list)  #: the hosts of the swarms to rebalance now

@@ -13,7 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules
     as_in_service,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth, hosts_in
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance import checks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
     NEW_TURNS,
@@ -26,7 +26,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.rounds i
     workers_per_round,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import upgrade_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import needs_tasks_or_reboot, plan_reboot
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import (
+    describe_work,
+    needs_tasks_or_reboot,
+    plan_reboot,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.engine_changes import (
     EngineChange,
     after_upgrade,
@@ -50,10 +54,11 @@ class SwarmScheduler:
     """Adds the nodes of one swarm to a plan, or the reasons for skipping them."""
 
     def __init__(self, play: Play, swarm: SwarmHealth, plan: MaintainPlan) -> None:
-        self._play = play
+        self._play = play.for_hosts(hosts_in(swarm))
+        self._lacks_confirmation = play.lacks_confirmation(hosts_in(swarm))
         self._swarm = swarm
         self._plan = plan
-        self._options = play.options_for(MaintainOptions)
+        self._options = self._play.options_for(MaintainOptions)
         self._members = {member.node_id: member for member in swarm.members}
         self._hosts = {node_id: member.host for node_id, member in self._members.items() if member.host}
         self._managers = [
@@ -61,15 +66,20 @@ class SwarmScheduler:
         ]
         self._nodes = sorted(swarm.nodes, key=self._inventory_position)
         self._in_maintenance = [node for node in self._nodes if MaintenanceRecord.of(node.labels)]
-        self._upgrades = {node.id: upgrade_of(node, self._package_info(node), self._options) for node in self._nodes}
+        self._upgrades = {
+            node.id: upgrade_of(node, self._package_info(node), self._options_of(node)) for node in self._nodes
+        }
 
     def schedule(self) -> None:
         problem = self._swarm_problem()
         if problem:
             self._skip_swarm(problem)
             return
-        self._plan.managers += self._managers
         due = self._select_due_nodes()
+        if self._lacks_confirmation and any(due.values()):
+            self._skip_swarm("maintain_confirmed is not true for it")
+            return
+        self._plan.managers += self._managers
         postponed = _postpone(due, self._options.pause_after)
         workloads = self._workloads().after_release([node.id for node in due["begun"]])
         new_nodes = [node for turn in NEW_TURNS for node in due[turn]]
@@ -88,6 +98,11 @@ class SwarmScheduler:
         host = self._hosts.get(node.id)
         hosts = self._play.hosts
         return hosts.index(host) if host in hosts else len(hosts)
+
+    def _options_of(self, node: Node) -> MaintainOptions:
+        """Return the options of a node's own host, which decide on its work."""
+        host = self._hosts.get(node.id)
+        return self._play.for_host(host).options_for(MaintainOptions) if host else self._options
 
     def _package_info(self, node: Node) -> HostInfo | None:
         return self._play.host_infos("packages").get(self._hosts.get(node.id, ""))
@@ -113,6 +128,9 @@ class SwarmScheduler:
             if host is None:
                 self._plan.lines.append(f"{node.name} is skipped: it is not a host of this run")
                 continue
+            if node not in self._in_maintenance and not describe_work(self._options_of(node)):
+                self._plan.lines.append(warning(f"{host} is skipped: its variables request no work"))
+                continue
             state = self._members[node.id].state or "failed"
             is_silent = state in SILENT_STATES
             problem = describe_state(state) if is_silent else upgrade.problem
@@ -120,7 +138,9 @@ class SwarmScheduler:
                 self._plan.left_out.append(f"{host} is skipped: {problem}")
             if node in self._in_maintenance and not is_silent:
                 due["begun"].append(node)
-            elif not problem and (upgrade.summary or needs_tasks_or_reboot(node, self._options, self._play.now)):
+            elif not problem and (
+                upgrade.summary or needs_tasks_or_reboot(node, self._options_of(node), self._play.now)
+            ):
                 due[_turn_of(node)].append(node)
         return due
 
@@ -165,7 +185,8 @@ class SwarmScheduler:
             packages=list(upgrade.packages),
             engine_packages=list(upgrade.engine_packages),
             fetch=list(upgrade.fetch),
-            reboot=plan_reboot(self._package_info(node), self._options),
+            reboot=plan_reboot(self._package_info(node), self._options_of(node)),
+            work=describe_work(self._options_of(node)),
         )
 
     def _describe_node(self, node: Node) -> list[str]:

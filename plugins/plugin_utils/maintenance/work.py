@@ -34,16 +34,15 @@ def describe_work(options: MaintainOptions) -> str:
     return ", ".join(parts)
 
 
-def require_work(options: MaintainOptions) -> None:
-    """Refuse options that request nothing or contradict each other."""
-    if not describe_work(options):
+def require_work(of_hosts: list[MaintainOptions]) -> None:
+    """Refuse options that request nothing on any host, or contradict each other on one."""
+    if not any(map(describe_work, of_hosts)):
         remedy = "Set maintain_engine_version, maintain_packages, maintain_tasks or maintain_reboot=always"
         raise Refused("maintain nodes", "no work was requested", remedy)
-    if options.packages == "all" and options.engine_version not in ("", NEWEST):
-        cause = (
-            f"maintain_packages=all installs the newest engine, but maintain_engine_version is {options.engine_version}"
-        )
-        raise Refused("maintain nodes", cause, "Unset maintain_packages or maintain_engine_version")
+    for options in of_hosts:
+        if options.packages == "all" and options.engine_version not in ("", NEWEST):
+            cause = f"maintain_packages=all installs the newest engine, but maintain_engine_version is {options.engine_version}"
+            raise Refused("maintain nodes", cause, "Unset maintain_packages or maintain_engine_version")
 
 
 def needs_tasks_or_reboot(node: Node, options: MaintainOptions, now: float) -> bool:

@@ -60,6 +60,14 @@ def failure_reason(operation: str, hosts: t.Mapping[str, Variables], active: t.C
     return "" if report else "the run ended without a report."
 
 
+def good_hosts(operation: str, hosts: t.Mapping[str, Variables]) -> set[str]:
+    """Return the hosts of the swarms that have succeeded, in a run whose report has failures of other swarms."""
+    for known in hosts.values():
+        if known.get(STATE) and (report := _current_report(OPERATIONS[operation], known)):
+            return set(report.get("good_hosts", ())) if report["failures"] else set()
+    return set()
+
+
 def _current_report(names: Registered, known: Variables) -> Variables | None:
     """The report of this run of the role; None if there is none, or it is left from an earlier use."""
     plan = known.get(names.plan, {})

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import typing as t
 
@@ -14,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import PlaySettings, SwarmSettings
 
 T = t.TypeVar("T")
 #: The registered result of a task on one host, before it is parsed.
@@ -56,7 +58,11 @@ class HostVariables:
 
 @dataclasses.dataclass
 class Play:
-    """The input of a planner. Planners read options, results and variables through the methods, which parse them."""
+    """The input of a planner. Planners read options, results and variables through the methods, which parse them.
+
+    A planner of several swarms reads options only from for_hosts() and for_host(). Those of the whole play tell no more
+    than whether any host changes a default.
+    """
 
     OUTCOME: t.ClassVar[type[Outcome[t.Any]]] = Outcome
     HOST_INFO: t.ClassVar[type[HostInfo]] = HostInfo
@@ -77,6 +83,8 @@ class Play:
     dropped: t.Sequence[str] = ()
     escrow_refusal: Refused | None = None  #: why the escrow cannot take a new key, although it can be read
     command: str = ""  #: repeats this run; empty if that would show a secret
+    settings: PlaySettings | None = None  #: those of each host; without them, all hosts have `options`
+    chosen: SwarmSettings | None = None  #: where `options` come from
 
     def __post_init__(self) -> None:
         self._outcomes: dict[tuple[str, type], dict[str, Outcome[t.Any]]] = {}
@@ -88,6 +96,37 @@ class Play:
         self.task_results = {**self.task_results, name: results}
         self._outcomes.clear()
         self._host_infos.pop(name, None)
+
+    def for_hosts(self, hosts: t.Iterable[str | None], actor: str | None = None) -> Play:
+        """Return the play with the settings of the swarm that has these hosts. What `actor` sets itself comes first."""
+        if self.settings is None:
+            return self
+        own = copy.copy(self)  # shares the parsed results
+        own.chosen = self.settings.of(filter(None, hosts), actor or "")
+        own.options = self.settings.options(own.chosen)
+        own.escrow_refusal = own.chosen.escrow_refusal
+        if own.options != self.options:
+            own._options = {}
+        return own
+
+    def for_host(self, host: str) -> Play:
+        """Return the play with the settings of one host."""
+        return self.for_hosts([host])
+
+    def adopt_settings(self, hosts: t.Iterable[str | None], *, must_agree: bool) -> Play:
+        """Return for_hosts(), and make the later steps of these hosts use the same settings.
+
+        Raises Refused if a setting is invalid. If the hosts disagree, it does so only with `must_agree`, and else warns.
+        """
+        own = self.for_hosts(hosts)
+        if own.settings and own.chosen:
+            own.settings.adopt(own.chosen, must_agree=must_agree)
+        return own
+
+    def require_agreement(self, *prefixes: str) -> None:
+        """Raise Refused if the hosts disagree on a variable whose name has one of these beginnings."""
+        if self.settings and self.chosen:
+            self.settings.require_agreement(self.chosen, prefixes)
 
     @property
     def shared(self) -> SwarmOptions:
@@ -166,6 +205,10 @@ class Play:
     def needs_confirmation(self) -> bool:
         """Whether the running role must stop at a plan with an intent."""
         return not self.check and not self.options.get("confirmed", True)
+
+    def lacks_confirmation(self, hosts: t.Iterable[str | None]) -> bool:
+        """Whether the run goes on because it is confirmed for another swarm, but not for the one with these hosts."""
+        return not self.needs_confirmation and self.for_hosts(hosts).needs_confirmation
 
     @property
     def has_escrow(self) -> bool:

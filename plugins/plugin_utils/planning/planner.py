@@ -24,6 +24,20 @@ class Scope(enum.Enum):
 
 
 @dataclasses.dataclass(frozen=True)
+class Subject:
+    """Finds the one swarm that an operation works on. All phases and steps get its settings, on which its hosts must agree."""
+
+    hosts: t.Callable[[Play], t.Iterable[str]]  #: finds none, or raises SwarmError, while the swarm is unknown
+    inputs: t.Sequence[str] = ()  #: the registered results that this reads
+
+
+#: The subject of an operation that accepts only one swarm in its play.
+WHOLE_PLAY = Subject(lambda play: play.hosts)
+#: Instead of a subject: the phases take the settings of each swarm or host from Play.adopt_settings().
+EACH_SWARM = None
+
+
+@dataclasses.dataclass(frozen=True)
 class PlannerPhase:
     """A phase and its inputs. Each input has the name under which a role registers it."""
 
@@ -36,6 +50,8 @@ class PlannerPhase:
     scope: Scope = Scope.PLAY
     #: The entry points of the role swarm whose variables it needs, besides main. They may be in a vault.
     settings: t.Sequence[str] = ()
+    compared: t.Sequence[str] = ()  #: more entry points, which only the steps use. They are read to compare the hosts
+    subject: Subject | None = WHOLE_PLAY
 
     @property
     def inputs(self) -> list[str]:
@@ -47,15 +63,19 @@ class Planner:
 
     Args:
         settings: The entry points of the role swarm whose variables all phases need, besides main.
+        subject: Whose settings apply.
     """
 
-    def __init__(self, *, settings: t.Sequence[str] = ()) -> None:
+    def __init__(self, *, settings: t.Sequence[str] = (), subject: Subject | None = WHOLE_PLAY) -> None:
+        self._subject = subject
         self._settings = settings
         self.phases: dict[str, PlannerPhase] = {}
 
     def add(self, name: str, phase: PlannerPhase) -> None:
         """Declare a phase whose function is defined elsewhere."""
-        self.phases[name] = dataclasses.replace(phase, settings=[*self._settings, *phase.settings])
+        self.phases[name] = dataclasses.replace(
+            phase, settings=[*self._settings, *phase.settings], subject=self._subject
+        )
 
     def phase(
         self,
@@ -65,11 +85,12 @@ class Planner:
         ignored: t.Sequence[str] = (),
         scope: Scope = Scope.PLAY,
         settings: t.Sequence[str] = (),
+        compared: t.Sequence[str] = (),
     ) -> t.Callable[[Decide], Decide]:
         """Return a decorator that declares a function as the phase of the same name. PlannerPhase has the arguments."""
 
         def declare(decide: Decide) -> Decide:
-            self.add(decide.__name__, PlannerPhase(decide, required, optional, ignored, scope, settings))
+            self.add(decide.__name__, PlannerPhase(decide, required, optional, ignored, scope, settings, compared))
             return decide
 
         return declare

@@ -72,6 +72,12 @@ def _swarm(cluster_id: str, infos: HostInfos) -> Swarm:
     return Swarm(cluster_id, infos, api_host(infos, cluster_id), problem)
 
 
+def with_their_swarms(infos: HostInfos, hosts: t.Collection[str]) -> list[str]:
+    """Return some hosts, and all others that are in a swarm with one of them."""
+    swarms = (swarm for swarm in swarms_of(infos) if not swarm.infos.keys().isdisjoint(hosts))
+    return [*hosts, *(host for swarm in swarms for host in swarm.infos)]
+
+
 def quorate_swarms(attempted: str, infos: HostInfos, *, but: str = "") -> dict[str, Swarm]:
     """Return the swarms that have a quorum, by cluster ID, without relying on the host `but`.
 

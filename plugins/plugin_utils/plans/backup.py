@@ -40,16 +40,16 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import facts_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile, backup_metrics
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup import BackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import LIST_BACKUPS, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays, swarms_of
 
-PLANNER = Planner(settings=["copy"])
+PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,21 +67,28 @@ class BackupPlan(Plan):
     steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID of each selected manager
     methods: dict[str, str] = dataclasses.field(default_factory=dict)  #: `cold` or `hot`, for each of them
     handovers: list[Handover] = dataclasses.field(default_factory=list)
-    leader: t.Literal["refuse", "stop"]  #: what to do with a leader that has not stepped down; in check mode, none has
-    copies: list[CopyDestination]
+    #: What each does if it is a leader that has not stepped down; in check mode, none has.
+    leaders: dict[str, t.Literal["refuse", "stop"]] = dataclasses.field(default_factory=dict)
+    allows_outage: list[str] = dataclasses.field(default_factory=list)  #: those whose stop may cost the quorum
+    copies: dict[str, list[CopyDestination]] = dataclasses.field(default_factory=dict)  #: of those that have any
 
 
 @PLANNER.phase(required=["__backup_info"])
 def plan(play: Play) -> BackupPlan:
     """Select the manager and the method for each swarm."""
-    may_stop_leader = play.check or play.options_for(BackupOptions).leader == "stop"
-    result = BackupPlan(leader="stop" if may_stop_leader else "refuse", copies=copy_plan(play))
+    result = BackupPlan()
     for choice in _choices(play):
         swarm = choice.swarm
         if swarm.problem or not swarm.host:
             continue
         result.steps[swarm.host] = swarm.cluster_id
         result.methods[swarm.host] = choice.method
+        options = play.for_hosts(swarm.infos).options_for(BackupOptions)
+        result.leaders[swarm.host] = "stop" if play.check or options.leader == "stop" else "refuse"
+        if options.allow_control_plane_outage:
+            result.allows_outage.append(swarm.host)
+        if copies := copy_plan(_of_archive(play, swarm)):
+            result.copies[swarm.host] = copies
         if choice.peer:
             result.handovers.append(Handover(swarm.host, swarm.view.node_id, choice.peer, list(choice.shared)))
         result.lines += [_announcement(choice), *choice.impact]
@@ -89,19 +96,47 @@ def plan(play: Play) -> BackupPlan:
 
 
 def _choices(play: Play) -> list[ManagerChoice]:
-    managers = _managers(play.infos, play.options_for(BackupOptions).cluster_id)
-    return [choose(swarm, play) for swarm in swarms_of(managers)]
+    """Choose for each swarm. Invalid settings are a problem of their swarm, or raise Refused if it is the only one."""
+    swarms = swarms_of(_managers(play))
+    choices = []
+    for swarm in swarms:
+        try:
+            choice = choose(swarm, play.adopt_settings(swarm.infos, must_agree=False))
+            copy_plan(_of_archive(play, choice.swarm))
+        except Refused as error:
+            if len(swarms) == 1:
+                raise
+            choice = ManagerChoice(dataclasses.replace(swarm, host=None, problem=str(error)))
+        choices.append(choice)
+    return choices
 
 
-def _managers(infos: HostInfos, wanted: str) -> HostInfos:
-    """The possible managers of the play, or only those of backup_cluster_id."""
-    infos = possible_managers(infos)
-    if not wanted:
+def _of_archive(play: Play, swarm: Swarm) -> Play:
+    """Return the play with the settings that the steps of a swarm's selected manager have."""
+    return play.for_hosts(swarm.infos, actor=swarm.host)
+
+
+def _managers(play: Play) -> HostInfos:
+    """The possible managers of the play, without those whose backup_cluster_id names another swarm."""
+    infos = possible_managers(play.infos)
+    if not play.options_for(BackupOptions).cluster_id:
         return infos
-    for swarm in swarms_of(infos):
-        if swarm.cluster_id == wanted:
-            return swarm.infos
-    raise Refused(f"back up swarm {wanted}", "no host of this play belongs to it", "Correct backup_cluster_id")
+    swarms = {host: swarm for swarm in swarms_of(infos) for host in swarm.infos}
+    found = {swarm.cluster_id for swarm in swarms.values()}
+    selected = {}
+    for host, info in infos.items():
+        swarm = swarms.get(host)
+        wanted = play.for_hosts(swarm.infos if swarm else [host]).options_for(BackupOptions).cluster_id
+        if not wanted or (swarm and swarm.cluster_id == wanted):
+            selected[host] = info
+        elif wanted not in found:
+            selected[host] = HostInfo(
+                {"failed": True, "msg": f"backup_cluster_id names no swarm of this play: {wanted}"}
+            )
+    wanted = play.options_for(BackupOptions).cluster_id
+    if not swarms_of(selected):
+        raise Refused(f"back up swarm {wanted}", "no host of this play belongs to it", "Correct backup_cluster_id")
+    return selected
 
 
 def _announcement(choice: ManagerChoice) -> str:
@@ -139,12 +174,13 @@ add_application_check(PLANNER, expected_applications, required=["__backup_info",
 )
 def report(play: Play) -> BackupReport:
     """Report the backup and the copies of each swarm, and the hosts to which a retry can be limited."""
-    infos = _managers(play.infos, play.options_for(BackupOptions).cluster_id)
+    infos = _managers(play)
     choices = _choices(play)
     swarms = [choice.swarm for choice in choices]
     outcomes = _outcomes(play)
     backups = {host: outcome.value for host, outcome in outcomes.items() if outcome.value}
-    copies = {backup.archive: copy_results(play, host, backup.archive) for host, backup in backups.items()}
+    plays = {swarm.host: _of_archive(play, swarm) for swarm in swarms if swarm.host}
+    copies = {backup.archive: copy_results(plays[host], host, backup.archive) for host, backup in backups.items()}
     summary = report_swarms(infos, swarms, outcomes, lambda backup: describe_backup(backup, copies[backup.archive]))
     result = BackupReport(lines=summary.lines, failures=summary.failures, good=False, swarms=[], retry=[])
     for swarm, line in zip(swarms, summary.lines):
@@ -156,19 +192,20 @@ def report(play: Play) -> BackupReport:
             continue
         entry = swarm_backup(swarm, backup, copies[backup.archive])
         result.swarms.append(entry)
-        result.metrics += _metrics(play.shared.swarm_metrics_directory, backup, copies[backup.archive])
+        result.add_metrics(play.for_hosts(swarm.infos).shared, _metrics(backup, copies[backup.archive]))
         if not entry.good:
             result.failures.append(line)
     result.lines = [line if line in result.failures else _in_parts(line) for line in result.lines]
-    result.lines += retention_notes(_other_series(play, backups))
-    result.lines += [line for backup in backups.values() for line in unlock_key_lines(play, backup.manifest)]
-    if backups and not play.check:
-        result.lines += archive_copy_lines(play, copy_plan(play))
+    result.lines += retention_notes(_other_series(plays, backups))
+    result.lines += [
+        line for host, backup in backups.items() for line in unlock_key_lines(plays[host], backup.manifest)
+    ]
+    if not play.check:
+        result.lines += dict.fromkeys(
+            line for host in backups for line in archive_copy_lines(plays[host], copy_plan(plays[host]))
+        )
     result.retry += [host for host, problem in strays(infos, swarms).items() if problem]
-    result.failures += _unusable_named_hosts(play.options_for(BackupOptions).hosts, play.infos, swarms)
-    if any(choice.method == "cold" for choice in choices):  # else the verdict is that of an earlier role
-        checked = play.outcome("applications", ApplicationsPlan).value
-        result.failures += checked.failures if checked else []
+    _add_verdicts(result, play, choices)
     result.good = not result.failures
     result.next_step = LIST_BACKUPS
     if not play.check:
@@ -184,18 +221,32 @@ def report(play: Play) -> BackupReport:
     return result
 
 
+def _add_verdicts(result: BackupReport, play: Play, choices: t.Sequence[ManagerChoice]) -> None:
+    """Add the failures of backup_hosts and of the applications, and name the hosts of the swarms that have none."""
+    named = dict.fromkeys(name for host in play.hosts for name in play.for_host(host).options_for(BackupOptions).hosts)
+    unusable = list(_unusable_named_hosts(list(named), play.infos, [choice.swarm for choice in choices]))
+    checked = ApplicationsPlan()
+    if any(choice.method == "cold" for choice in choices):  # else the verdict is that of an earlier role
+        checked = play.outcome("applications", ApplicationsPlan).value or checked
+    result.failures += [*unusable, *checked.failures]
+    good = {swarm.cluster_id for swarm in result.swarms if swarm.good and not unusable}.difference(checked.broken)
+    result.good_hosts = [host for swarm in swarms_of(play.infos) if swarm.cluster_id in good for host in swarm.infos]
+
+
 def _in_parts(line: str) -> str:
     """The path of an archive fills a line of the summary, so its details start the next one."""
     place, separator, details = line.partition(".tar.gz (")
     return with_brief(line, f"{place}.tar.gz", f"    ({details}") if separator else line
 
 
-def _other_series(play: Play, backups: t.Mapping[str, BackupResult]) -> t.Iterator[tuple[str, dict[str, int]]]:
+def _other_series(
+    plays: t.Mapping[str, Play], backups: t.Mapping[str, BackupResult]
+) -> t.Iterator[tuple[str, dict[str, int]]]:
     """For each location, the number of archives that were kept because they belong to other retention series."""
     for host, backup in backups.items():
         if backup.other_series:
             yield f"{posixpath.dirname(backup.archive)} on {host}", backup.other_series
-        yield from other_series_of_copies(play, host).items()
+        yield from other_series_of_copies(plays[host], host).items()
 
 
 def _outcomes(play: Play) -> dict[str, Outcome[BackupResult]]:
@@ -234,8 +285,8 @@ def _copy_problems(copies: t.Sequence[CopyResult]) -> str:
     return " ".join(copy.problem for copy in copies if copy.problem)
 
 
-def _metrics(directory: str, backup: BackupResult, copies: t.Sequence[CopyResult]) -> t.Iterator[MetricsFile]:
-    if backup.manifest and directory:
+def _metrics(backup: BackupResult, copies: t.Sequence[CopyResult]) -> t.Iterator[MetricsFile]:
+    if backup.manifest:
         yield backup_metrics(
             cluster_id=backup.manifest.cluster.id,
             created=backup.manifest.created,

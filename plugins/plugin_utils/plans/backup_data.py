@@ -56,7 +56,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.oversights import label_notes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import point_directory
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import HostSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import SEE_REPORT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
     MetricsFile,
@@ -64,24 +63,22 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
     point_metrics,
     readiness_metrics,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics_places import ReportWithMetrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
     condensed,
     detail,
     warning,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup_data import BackupDataOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import LIST_BACKUPS, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
-    Swarm,
     describe_states,
     strays,
     swarms_of,
 )
 
-PLANNER = Planner(settings=["data"])
+PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -92,7 +89,7 @@ class TransfersPlan(Plan):
 @dataclasses.dataclass(kw_only=True)
 class BackupDataPlan(Plan):
     managers: dict[str, str]  #: the cluster ID of each manager that is archived
-    directory: str  #: where it keeps that archive
+    directories: dict[str, str]  #: where it keeps that archive
     run: Run
     searches: dict[str, list[str]] = dataclasses.field(
         default_factory=dict
@@ -106,8 +103,8 @@ class ManifestsPlan(Plan):
 
 
 @dataclasses.dataclass(kw_only=True)
-class BackupDataReport(Plan):
-    metrics: list[MetricsFile] = dataclasses.field(default_factory=list)
+class BackupDataReport(ReportWithMetrics):
+    good_hosts: list[str] = dataclasses.field(default_factory=list)  #: the hosts of the swarms without any failure
 
 
 @dataclasses.dataclass(frozen=True)
@@ -133,55 +130,63 @@ class BackupDataStats:
     copies: list[CopyStats]
 
 
-def _swarms(infos: HostInfos, run: Run) -> list[Swarm]:
-    """The swarms of the play. A running restore of data is a problem of its swarm."""
-    swarms = []
-    for swarm in swarms_of(infos):
-        refusal = overlap(run, swarm.infos, "back up data")
-        swarms.append(dataclasses.replace(swarm, problem=str(refusal)) if refusal else swarm)
-    return swarms
+def _new_points(play: Play, run: Run, began: float) -> tuple[list[NewPoint], dict[str, str]]:
+    """Return the point of each swarm that can have one, and the problem of each other swarm, by cluster ID.
+
+    Raises Refused instead of a problem in the settings of the only swarm.
+    """
+    swarms = swarms_of(play.infos)
+    points = []
+    problems = {}
+    for swarm in swarms:
+        problem = overlap(run, swarm.infos, "back up data") or swarm.problem
+        if problem or not swarm.host:
+            problems[swarm.cluster_id] = str(problem)
+            continue
+        try:
+            _check_options(play.adopt_settings(swarm.infos, must_agree=False).options_for(BackupDataOptions))
+            points.append(NewPoint(play, swarm, moment_text(began)))
+        except Refused as error:
+            if len(swarms) == 1:
+                raise
+            problems[swarm.cluster_id] = str(error)
+    return points, problems
 
 
-def _new_points(play: Play, run: Run, began: float) -> list[NewPoint]:
-    swarms = (swarm for swarm in _swarms(play.infos, run) if swarm.host and not swarm.problem)
-    return [NewPoint(play, swarm, moment_text(began)) for swarm in swarms]
+def _check_options(options: BackupDataOptions) -> None:
+    Selector.parse(options.give_up, "backup_data_give_up")
+    if options.kept_copy_days < 1:
+        raise Refused("back up data", f"backup_data_kept_copy_days is {options.kept_copy_days}", "Set it to 1 or more")
 
 
 def _opened_points(play: Play) -> list[NewPoint]:
     """Those of the planned points whose repository is open."""
     planned = play.required("plan", BackupDataPlan)
     opened = play.outcomes("opened", object)
-    points = _new_points(play, planned.run, planned.decided_at)
+    points, dummy = _new_points(play, planned.run, planned.decided_at)
     return [point for point in points if point.manager in planned.managers and opened[point.manager].succeeded]
 
 
-@PLANNER.phase(scope=Scope.HOST)
-def host_settings(play: Play) -> HostSettings:
-    """Report the variables of one host."""
-    return HostSettings.of(play)
-
-
-@PLANNER.phase(required=["__backup_data_info", "__backup_data_settings"])
+@PLANNER.phase(required=["__backup_data_info"], compared=["repository"])
 def plan(play: Play) -> BackupDataPlan:
     """Decide what each node stores."""
-    if (days := play.options_for(BackupDataOptions).kept_copy_days) < 1:
-        raise Refused("back up data", f"backup_data_kept_copy_days is {days}", "Set it to 1 or more")
     run = this_run("backup_data", play.infos)
-    points = _new_points(play, run, play.now)
+    points, problems = _new_points(play, run, play.now)
     if not points:
         if refusal := overlap(run, play.infos, "back up data"):
             raise refusal
-        problems = "; ".join(swarm.problem for swarm in swarms_of(play.infos)) or describe_states(play.infos)
-        raise Refused("back up data", f"no swarm can be used ({problems})", "Run quorate.swarm.health")
+        causes = "; ".join(problems.values()) or describe_states(play.infos)
+        raise Refused("back up data", f"no swarm can be used ({causes})", "Run quorate.swarm.health")
     if all(point.selects_nothing for point in points):
         remedy = f"Add the label {BACKUP}=true to services, or set swarm_data_select, as in -e swarm_data_select=all"
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
         labels = [note for point in points for note in label_notes(point.selection.swarm)]
         reasons = "; ".join([*_unmatched(points), *labels, *skipped])
         raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
-    decided = BackupDataPlan(managers={}, directory=point_directory(play.shared.swarm_backup_directory), run=run)
+    decided = BackupDataPlan(managers={}, directories={}, run=run)
     for point in points:
         decided.managers[point.manager] = point.cluster_id
+        decided.directories[point.manager] = point_directory(point.shared.swarm_backup_directory)
         decided.searches.update(point.selection.searches)
         if play.check:
             decided.lines += plan_lines(point)
@@ -208,7 +213,6 @@ def _unmatched(points: t.Sequence[NewPoint]) -> list[str]:
 @PLANNER.phase(
     required=[
         "__backup_data_info",
-        "__backup_data_settings",
         "__backup_data_plan",
         "__backup_data_searched",
         "__backup_data_opened",
@@ -225,7 +229,6 @@ def transfers(play: Play) -> TransfersPlan:
 @PLANNER.phase(
     required=[
         "__backup_data_info",
-        "__backup_data_settings",
         "__backup_data_plan",
         "__backup_data_searched",
         "__backup_data_opened",
@@ -260,7 +263,8 @@ def _reminders(play: Play, new: NewPoint) -> list[Reminder]:
     if play.check:
         return []
     opened = _opened_repository(play, new)
-    secrets = [*unlock_key_lines(play, _archive_manifest(play, new)), password_line(opened.place)]
+    own = play.for_hosts(new.selection.swarm.swarm.infos, actor=new.manager)
+    secrets = [*unlock_key_lines(own, _archive_manifest(play, new)), password_line(opened.place)]
     reminders = [Reminder(line) for line in secrets]
     known = opened.reminders.get(new.cluster_id, ())
     return [dataclasses.replace(reminder, is_known=reminder.fingerprint in known) for reminder in reminders]
@@ -289,7 +293,6 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
 @PLANNER.phase(
     required=[
         "__backup_data_info",
-        "__backup_data_settings",
         "__backup_data_plan",
         "__backup_data_searched",
         "__backup_data_opened",
@@ -304,7 +307,9 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
 def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
     planned = play.required("plan", BackupDataPlan)
-    points = _new_points(play, planned.run, planned.decided_at)
+    points, problems = _new_points(play, planned.run, planned.decided_at)
+    checked = play.outcome("applications", ApplicationsPlan).value or ApplicationsPlan()
+    unmatched = _unmatched(points)
     summary = BackupDataReport(next_step=LIST_BACKUPS)
     stats = []
     copies = []
@@ -314,50 +319,54 @@ def report(play: Play) -> BackupDataReport:
         if cause and point.selects_nothing and not point.shared.swarm_require_readiness:
             summary.lines.append(warning(f"swarm {point.cluster_id} selects no data, and is not backed up: {cause}"))
         else:
+            earlier_failures = len(summary.failures)
             stats.append(_report_point(play, point, summary))
             copied = play.outcome("copied", CopiedPoints, point.manager)
             copies += report_copies(point.cluster_id, copied, summary, check=play.check)
             summary.lines += _reminder_lines(play, point)
-    swarms = _swarms(play.infos, planned.run)
-    for swarm in swarms:
-        if swarm.problem or not swarm.host:
-            summary.failures.append(f"swarm {swarm.cluster_id}: FAILED: {swarm.problem}")
-            stats.append(PointStats(swarm.cluster_id, "", complete=False))
-    managers = play.members("swarm_managers_group")
-    for host, problem in strays(play.infos, swarms).items():
+            has_failed = len(summary.failures) > earlier_failures or point.cluster_id in checked.broken
+            if not has_failed and set(unmatched).isdisjoint(_unmatched([point])):
+                summary.good_hosts += point.selection.swarm.swarm.infos
+    for cluster_id, problem in problems.items():
+        summary.failures.append(f"swarm {cluster_id}: FAILED: {problem}")
+        stats.append(PointStats(cluster_id, "", complete=False))
+    swarms = {swarm.cluster_id: swarm for swarm in swarms_of(play.infos)}
+    for host, problem in strays(play.infos, swarms.values()).items():
         if problem:  # a manager may stand for a whole swarm that nobody else knows
+            managers = play.for_host(host).members("swarm_managers_group")
             (summary.failures if host in managers else summary.lines).append(f"host {host}: {problem}")
-    summary.failures += [f"{problem}. Correct or remove it." for problem in _unmatched(points)]
+    summary.failures += [f"{problem}. Correct or remove it." for problem in unmatched]
     summary.lines += _unmatched_give_up(points)
-    checked = play.outcome("applications", ApplicationsPlan).value
-    summary.failures += checked.failures if checked else []
+    summary.failures += checked.failures
     summary.stats = BackupDataStats(not summary.failures, stats, copies)
-    if play.shared.swarm_metrics_directory and not play.check:
-        summary.metrics = list(_metrics(play.outcomes("stored", StoredPoint), play.now, stats, copies))
+    for of_swarm in () if play.check else stats:
+        swarm = swarms[of_swarm.cluster_id]
+        stored = play.outcome("stored", StoredPoint, swarm.host or "").value
+        summary.add_metrics(play.for_hosts(swarm.infos).shared, _metrics(of_swarm, stored, copies, play.now))
     return summary
 
 
-def _unmatched_give_up(points: t.Sequence[NewPoint]) -> t.Iterator[str]:
-    for selector in points[0].give_up:
-        if not any(point.comparison.matches(selector) for point in points):
-            yield warning(f"{selector.text} in backup_data_give_up matches nothing")
+def _unmatched_give_up(points: t.Sequence[NewPoint]) -> list[str]:
+    matches: dict[str, bool] = collections.defaultdict(bool)
+    for point in points:
+        for selector in point.give_up:
+            matches[selector.text] |= point.comparison.matches(selector)
+    return [
+        warning(f"{text} in backup_data_give_up matches nothing")
+        for text, is_matched in matches.items()
+        if not is_matched
+    ]
 
 
 def _metrics(
-    outcomes: t.Mapping[str, Outcome[StoredPoint]],
-    now: float,
-    stats: t.Iterable[PointStats],
-    copies: t.Sequence[CopyStats],
+    swarm: PointStats, stored: StoredPoint | None, copies: t.Sequence[CopyStats], now: float
 ) -> t.Iterator[MetricsFile]:
-    stored = (outcome.value for outcome in outcomes.values())
-    points = {result.point.cluster_id: result.point for result in stored if result}
-    for swarm in stats:
-        copied = {copy.name: copy.good for copy in copies if copy.cluster_id == swarm.cluster_id}
-        yield data_run_metrics(swarm.cluster_id, swarm.complete, now, copied.items())
-        if swarm.readiness:
-            yield readiness_metrics(swarm.readiness)
-        if swarm.complete:
-            yield point_metrics(points[swarm.cluster_id], swarm.size, swarm.paused)
+    copied = {copy.name: copy.good for copy in copies if copy.cluster_id == swarm.cluster_id}
+    yield data_run_metrics(swarm.cluster_id, swarm.complete, now, copied.items())
+    if swarm.readiness:
+        yield readiness_metrics(swarm.readiness)
+    if swarm.complete and stored:
+        yield point_metrics(stored.point, swarm.size, swarm.paused)
 
 
 def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:

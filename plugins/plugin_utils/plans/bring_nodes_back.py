@@ -37,13 +37,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bri
     BringNodesBackOptions,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX, workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     Swarm,
     api_host,
     describe_states,
     swarms_of,
+    with_their_swarms,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.early_start import (
@@ -78,7 +79,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_repo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
 
-PLANNER = Planner()
+
+def _subject(play: Play) -> list[str]:
+    """Return the hosts of the target swarm."""
+    named = play.options_for(BringNodesBackOptions).host
+    return with_their_swarms(play.infos, [named]) if named else list(_target_swarm(play, with_quorum=False).infos)
+
+
+PLANNER = Planner(subject=Subject(_subject, ["__swarm_info"]))
 #: Seconds in which a reachable manager also registers as a node.
 _REGISTRATION_TIMEOUT = 20
 

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
@@ -19,18 +18,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.copy_archive import CopyArchiveOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
 
-PLANNER = Planner(settings=["copy"])
+PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 _ATTEMPTED = "copy an archive"
 
 
 @dataclasses.dataclass(kw_only=True)
 class CopyPlan(Plan):
     steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the archive of each host
-    copies: list[CopyDestination]
+    copies: dict[str, list[CopyDestination]] = dataclasses.field(default_factory=dict)  #: its destinations
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -42,19 +40,22 @@ class CopyReport(Plan):
 @PLANNER.phase(required=["__copy_archive_info"])
 def plan(play: Play) -> CopyPlan:
     """Select the archive of each host."""
-    copies = copy_plan(play)
-    if not copies:
-        raise Refused(_ATTEMPTED, "no destination is configured", "Set swarm_copies")
-    archives = _archives(play.outcomes("info", BackupInfo), play.shared.swarm_backup_directory)
-    targets = " and ".join(copy.target for copy in copies)
-    lines = [f"Will copy {archive} from {host} to {targets}" for host, archive in archives.items()]
-    return CopyPlan(lines=lines, steps=archives, copies=copies)
+    result = CopyPlan()
+    for host in play.hosts:
+        result.copies[host] = copy_plan(play.adopt_settings([host], must_agree=False))
+        if not result.copies[host]:
+            raise Refused(_ATTEMPTED, "no destination is configured", f"Set swarm_copies for {host}")
+    result.steps = _archives(play)
+    for host, archive in result.steps.items():
+        targets = " and ".join(copy.target for copy in result.copies[host])
+        result.lines.append(f"Will copy {archive} from {host} to {targets}")
+    return result
 
 
 @PLANNER.phase(required=["__copy_archive_info", "__swarm_copies_taken", "__swarm_copies_made"])
 def report(play: Play) -> CopyReport:
     """Report the outcome of each copy."""
-    return _report(play, _archives(play.outcomes("info", BackupInfo), play.shared.swarm_backup_directory))
+    return _report(play, _archives(play))
 
 
 @PLANNER.phase(scope=Scope.DELEGATING_HOST)
@@ -62,7 +63,7 @@ def delegated_plan(play: Play) -> CopyPlan:
     """Plan for the entry point `copies`, which each host runs by itself."""
     if not play.options_for(CopyArchiveOptions).archive:
         raise Refused(_ATTEMPTED, "no archive is named", "Set copy_archive_archive")
-    return CopyPlan(copies=copy_plan(play))
+    return CopyPlan(copies=dict.fromkeys(play.hosts, copy_plan(play)))
 
 
 @PLANNER.phase(required=["__swarm_copies_taken", "__swarm_copies_made"], scope=Scope.DELEGATING_HOST)
@@ -73,13 +74,14 @@ def delegated_report(play: Play) -> CopyReport:
     return result
 
 
-def _archives(listings: t.Mapping[str, Outcome[BackupInfo]], directory: str) -> dict[str, str]:
+def _archives(play: Play) -> dict[str, str]:
     """Return the path of each host's archive. Raises Refused if one is missing or damaged."""
     paths = {}
-    for host, outcome in listings.items():
+    for host, outcome in play.outcomes("info", BackupInfo).items():
         if outcome.value is None:
             raise Refused(_ATTEMPTED, f"{host}: {outcome.cause}")
         if not outcome.value.archives:
+            directory = play.for_host(host).shared.swarm_backup_directory
             remedy = "Run quorate.swarm.backup first, or set swarm_backup_directory or copy_archive_archive"
             raise Refused(_ATTEMPTED, f"no archive was found in {directory} on {host}", remedy)
         archive = outcome.value.archives[0]
@@ -90,10 +92,12 @@ def _archives(listings: t.Mapping[str, Outcome[BackupInfo]], directory: str) -> 
 
 
 def _report(play: Play, archives: dict[str, str]) -> CopyReport:
-    results = {host: copy_results(play, host, archive) for host, archive in archives.items()}
+    results = {host: copy_results(play.for_host(host), host, archive) for host, archive in archives.items()}
     copies = [copy for of_host in results.values() for copy in of_host]
     verb = "would be copied" if play.check else "copied"
-    notes = retention_notes(item for host in archives for item in other_series_of_copies(play, host).items())
+    notes = retention_notes(
+        item for host in archives for item in other_series_of_copies(play.for_host(host), host).items()
+    )
     return CopyReport(
         lines=[f"{verb} to {copy.target}" for copy in copies if not copy.problem] + notes,
         steps=results,

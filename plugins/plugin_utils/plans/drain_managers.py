@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swar
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.drain_managers import DrainManagersOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
     require_no_move_on,
@@ -31,7 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workl
     workloads_of,
 )
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 _ATTEMPTED = "drain managers"
 
 
@@ -48,9 +48,10 @@ def plan(play: Play) -> DrainManagersPlan:
     result = DrainManagersPlan()
     infos = {info.node_id: info for info in play.infos.values()}
     for swarm, targets in _selected(play):
-        workloads = workloads_of(play, swarm.view, swarm.infos.values())
+        own = play.adopt_settings(swarm.infos, must_agree=True)
+        workloads = workloads_of(own, swarm.view, swarm.infos.values())
         require_no_move_on(_ATTEMPTED, swarm.view, [node.id for node in targets])
-        impact = _checked_impact(play, workloads, targets)
+        impact = _checked_impact(own, workloads, targets)
         require_no_restore_on(_ATTEMPTED, workloads.services, [node.id for node in targets])
         for node in targets:
             result.lines.append(_describe(node, infos.get(node.id, HostInfo())))
@@ -63,7 +64,11 @@ def plan(play: Play) -> DrainManagersPlan:
 @PLANNER.phase(required=["__drain_managers_info"])
 def move_request(play: Play) -> MoveRequest:
     """Request that all data is moved off the managers that will be drained."""
-    return MoveRequest(nodes=[node.id for dummy, targets in _selected(play) for node in targets])
+    request = MoveRequest()
+    for swarm, targets in _selected(play):
+        if play.adopt_settings(swarm.infos, must_agree=True).options_for(DrainManagersOptions).move_data:
+            request.nodes += [node.id for node in targets]
+    return request
 
 
 @PLANNER.phase(required=["__drain_managers_info", "__swarm_moves"])
@@ -72,9 +77,8 @@ def before_move(play: Play) -> Plan:
     moves = play.required("moves", MovePlan)
     result = Plan()
     for swarm, targets in _selected(play) if moves.moves else ():
-        impact = _checked_impact(
-            play, moves.without_moved(workloads_of(play, swarm.view, swarm.infos.values())), targets
-        )
+        own = play.for_hosts(swarm.infos)
+        impact = _checked_impact(own, moves.without_moved(workloads_of(own, swarm.view, swarm.infos.values())), targets)
         result.lines += [f"Then {', '.join(node.name for node in targets)} will be drained", *impact.lines()]
     return result
 
@@ -90,11 +94,13 @@ def _checked_impact(play: Play, workloads: Workloads, targets: list[Node]) -> Im
 
 def _selected(play: Play) -> list[tuple[swarms.Swarm, list[Node]]]:
     """The managers to drain in each swarm that has any."""
-    requested = set(play.options_for(DrainManagersOptions).nodes)
     hosts = {info.node_id: host for host, info in play.infos.items()}
     result = []
-    unmatched = set(requested)
+    unmatched = {name for host in play.hosts for name in play.for_host(host).options_for(DrainManagersOptions).nodes}
     for swarm in swarms.quorate_swarms(_ATTEMPTED, play.infos).values():
+        own = play.for_hosts(swarm.infos)
+        own.require_agreement("drain_managers_nodes")
+        requested = set(own.options_for(DrainManagersOptions).nodes)
         if targets := _select_managers(swarm.view.nodes, requested, hosts):
             result.append((swarm, targets))
             unmatched.difference_update(*(_aliases(node, hosts) for node in targets))
@@ -132,7 +138,9 @@ def _describe(node: Node, info: HostInfo) -> str:
 
 def expected_applications(play: Play) -> Expected:
     drained = [node.id for nodes in play.required("plan", DrainManagersPlan).steps.values() for node in nodes]
-    return expectations.after_drain(play, drained, allow_stranded=play.options_for(DrainManagersOptions).allow_stranded)
+    return expectations.after_drain(
+        play, drained, allow_stranded=lambda own: own.options_for(DrainManagersOptions).allow_stranded
+    )
 
 
 add_application_check(PLANNER, expected_applications, required=["__drain_managers_info", "__drain_managers_plan"])

@@ -12,6 +12,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
@@ -40,10 +41,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     StrayHost,
     SwarmHealth,
     SwarmHealthStats,
+    hosts_in,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volume_lines import volume_lines
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import readiness_metrics
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile, readiness_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
@@ -53,13 +55,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
     with_severity,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, Swarm, strays, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import swarm_of
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 #: Seconds before managers that disagree are queried again. A partitioned leader notices its isolation after 14.
 _ELECTION_SECONDS = 15
 #: The severities that fail the run, by health_fail_on.
@@ -80,13 +83,22 @@ class QueryPlan(Plan):
     diagnose: dict[str, str] = dataclasses.field(default_factory=dict)
     more: bool = False  #: whether `again`, `escrow` or `diagnose` names a host
     pause: int = 0  #: seconds before the second query
-    settle_timeout: int = 0  #: of the second query
+    settle_timeouts: dict[str, int] = dataclasses.field(default_factory=dict)  #: of the second query, by host
+    has_remedy: bool = False  #: whether any swarm sets health_remedy
+
+
+@dataclasses.dataclass(kw_only=True)
+class RepositoriesPlan(Plan):
+    #: The cluster IDs for which each host reads its repositories. Swarms with the same settings share a host.
+    steps: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    hosts: list[str] = dataclasses.field(default_factory=list)  #: all hosts of these swarms
 
 
 @dataclasses.dataclass(kw_only=True)
 class RemedyPlan(Plan):
     steps: dict[str, list[RepairStep]] = dataclasses.field(default_factory=dict)  #: by the manager that runs them
     may_act: bool = False  #: whether the run is confirmed
+    left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each swarm that its settings exclude
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -97,11 +109,12 @@ class RecheckPlan(Plan):
 @PLANNER.phase(required=["__health_info"])
 def plan(play: Play) -> QueryPlan:
     """Decide which hosts are queried next."""
-    options = play.options_for(HealthOptions)
-    unmet_expectations({}, play.shared.swarm_expect)  # rejects invalid expectations before anything is changed
-    queries = QueryPlan(archives=list(play.hosts[:1]) if options.archives_on else _possible_managers(play.infos))
+    queries = QueryPlan(archives=_archive_readers(play), has_remedy=play.options_for(HealthOptions).remedy != "none")
     for swarm in swarms_of(play.infos):
-        reasons = [*unsettled_reasons(swarm), *_port_doubts(play, swarm)] if options.settle_timeout > 0 else []
+        own = play.adopt_settings(swarm.infos, must_agree=False)
+        patience = own.options_for(HealthOptions).settle_timeout
+        unmet_expectations({}, own.shared.swarm_expect)  # rejects invalid expectations before anything is changed
+        reasons = [*unsettled_reasons(swarm), *_port_doubts(own, swarm)] if patience > 0 else []
         key_hosts = [swarm.host] if swarm.host else []
         if reasons:
             responsive = {host: info for host, info in swarm.infos.items() if not info.is_silent}
@@ -109,14 +122,29 @@ def plan(play: Play) -> QueryPlan:
             queries.again += responsive
             queries.awaited += [info.node_id for info in responsive.values() if info.state in ("manager", *LEADERLESS)]
             key_hosts = list(responsive)
-        if play.has_escrow:
+            pause = min(_ELECTION_SECONDS, patience)
+            queries.pause = max(queries.pause, pause)
+            queries.settle_timeouts.update(dict.fromkeys(responsive, patience - pause))
+        if own.has_escrow:
             queries.escrow.update(dict.fromkeys(key_hosts, swarm.cluster_id))
-    if queries.again:
-        queries.pause = min(_ELECTION_SECONDS, options.settle_timeout)
-        queries.settle_timeout = options.settle_timeout - queries.pause
     queries.diagnose = hosts_to_diagnose(play)
     queries.more = bool(queries.again or queries.escrow or queries.diagnose)
     return queries
+
+
+def _archive_readers(play: Play) -> list[str]:
+    """Return the hosts that list archives: each manager, or one host for each directory on health_archives_on."""
+    swarms = {host: swarm.infos for swarm in swarms_of(play.infos) for host in swarm.infos}
+    managers = set(_possible_managers(play.infos))
+    readers: dict[tuple[str, ...], str] = {}
+    for host in play.hosts:
+        own = play.for_hosts(swarms.get(host, [host]), actor=host)
+        options = own.options_for(HealthOptions)
+        if options.archives_on and host not in play.dropped:
+            readers.setdefault((options.archives_on, own.shared.swarm_backup_directory, options.backup_level), host)
+        elif host in managers:
+            readers[host,] = host
+    return list(readers.values())
 
 
 def _port_doubts(play: Play, swarm: Swarm) -> list[str]:
@@ -146,38 +174,60 @@ def judge(play: Play) -> HealthResult:
     troubles = _troubles(play)
     archives = _archives_by_cluster(play.outcomes("archives", BackupInfo))
     swarms = _swarms(troubles)
-    results = [
-        assess(
-            Context(play, swarm, [*archives[swarm.cluster_id], *archives[None]], _escrow_check(play, swarm), troubles)
-        )
-        for swarm in swarms
-    ]
+    results = []
+    for swarm in swarms:
+        own = play.for_hosts(swarm.infos)
+        of_swarm = [*archives[swarm.cluster_id], *archives[None]]
+        results.append(assess(Context(own, swarm, of_swarm, _escrow_check(own, swarm), troubles)))
     others = [_stray_host(host, troubles, problem) for host, problem in strays(troubles.infos, swarms).items()]
     others = _excusing_down_workers(play, others, results)
-    metrics = []
-    if play.shared.swarm_metrics_directory:
-        metrics = [health_metrics(SwarmHealthStats.of(result), play.now) for result in results]
-    return HealthResult(
-        swarms=results,
-        others=others,
-        worst=_worst(results, others),
-        unsettled=[reason for swarm in swarms for reason in unsettled_reasons(swarm)],
-        metrics=metrics,
-    )
+    unsettled = [reason for swarm in swarms for reason in unsettled_reasons(swarm)]
+    return _result(play, results, others, unsettled)
+
+
+def _result(play: Play, swarms: list[SwarmHealth], others: list[StrayHost], unsettled: list[str]) -> HealthResult:
+    result = HealthResult(swarms=swarms, others=others, worst=worst_of(swarms, others), unsettled=unsettled)
+    for swarm in swarms:
+        result.add_metrics(play.for_hosts(hosts_in(swarm)).shared, _metrics(swarm, play.now))
+    return result
+
+
+def _metrics(swarm: SwarmHealth, now: float) -> t.Iterator[MetricsFile]:
+    yield health_metrics(SwarmHealthStats.of(swarm), now, swarm.data)
+    if swarm.readiness:
+        yield readiness_metrics(swarm.readiness)
+
+
+@PLANNER.phase(required=["health_result"], settings=["repository"])
+def repositories(play: Play) -> RepositoriesPlan:
+    """Select the swarms that have a data repository, and a host to read each repository."""
+    decided = RepositoriesPlan()
+    readers: dict[str, SwarmOptions] = {}
+    for swarm in play.required("result", HealthResult).swarms:
+        hosts = [host for host in hosts_in(swarm) if host not in play.dropped]
+        site = play.adopt_settings(hosts, must_agree=False).shared
+        if hosts and site.swarm_data_repository:
+            reader = next((host for host in readers if readers[host] == site), swarm.host or hosts[0])
+            readers[reader] = site
+            decided.steps.setdefault(reader, []).append(swarm.cluster_id)
+            decided.hosts += hosts
+    return decided
 
 
 @PLANNER.phase(
-    required=["health_result", "__health_info", "__health_volumes", "__health_settings", "__health_backups"],
+    required=["health_result", "__health_info", "__health_repositories", "__health_volumes", "__health_backups"],
     settings=["data"],
 )
 def judge_data(play: Play) -> HealthResult:
     """Add the checks of the data backups to the result of judge()."""
     result = play.required("result", HealthResult)
     holders = {swarm.cluster_id: swarm for swarm in swarms_of({**play.infos, **play.host_infos("volumes")})}
-    swarms = [assess_data(play, swarm, holders.get(swarm.cluster_id)) for swarm in result.swarms]
-    metrics = [health_metrics(SwarmHealthStats.of(swarm), play.now, swarm.data) for swarm in swarms if result.metrics]
-    metrics += [readiness_metrics(swarm.readiness) for swarm in swarms if result.metrics and swarm.readiness]
-    return dataclasses.replace(result, swarms=swarms, worst=_worst(swarms, result.others), metrics=metrics)
+    swarms = {swarm.cluster_id: swarm for swarm in result.swarms}
+    for reader, cluster_ids in play.required("repositories", RepositoriesPlan).steps.items():
+        for cluster_id in cluster_ids:
+            own = play.adopt_settings(hosts_in(swarms[cluster_id]), must_agree=False)
+            swarms[cluster_id] = assess_data(own, swarms[cluster_id], holders.get(cluster_id), reader)
+    return _result(play, list(swarms.values()), result.others, result.unsettled)
 
 
 def _excusing_down_workers(play: Play, others: list[StrayHost], swarms: t.Iterable[SwarmHealth]) -> list[StrayHost]:
@@ -196,7 +246,7 @@ def _excusing_down_workers(play: Play, others: list[StrayHost], swarms: t.Iterab
     return [dataclasses.replace(other, problem="") if other.host in silent else other for other in others]
 
 
-def _worst(swarms: t.Sequence[SwarmHealth], others: t.Iterable[StrayHost]) -> str | None:
+def worst_of(swarms: t.Sequence[SwarmHealth], others: t.Iterable[StrayHost]) -> str | None:
     if not swarms or any(other.problem for other in others):
         return "error"
     return min((swarm.worst for swarm in swarms if swarm.worst), key=SEVERITIES.index, default=None)
@@ -261,18 +311,25 @@ def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
 def report(play: Play) -> HealthResult:
     """Add the printed report, the failures and the statistic to the result of judge()."""
     result = play.required("result", HealthResult)
-    fatal = _FATAL[play.options_for(HealthOptions).fail_on]
-    lines = _report_lines(result, fatal, play.members("swarm_managers_group"), play.now)
-    failures = _failures(result, fatal) + _broken_by_remedy(play)
+    lines = _report_lines(play, result)
+    failures = _failures(play, result) + _broken_by_remedy(play)
     swarms = [SwarmHealthStats.of(swarm) for swarm in result.swarms]
     stats = HealthStats(swarms, result.worst, result.others, result.unsettled, lines, failures)
     verdict = [swarm.summary for swarm in result.swarms]
     return dataclasses.replace(result, lines=lines, failures=failures, stats=stats, verdict=verdict)
 
 
-def _report_lines(result: HealthResult, fatal: t.Container[str], managers: t.Container[str], now: float) -> list[str]:
+def _fatal(play: Play, hosts: t.Iterable[str]) -> t.Container[str]:
+    """Return the severities that fail the run for these hosts."""
+    return _FATAL[play.for_hosts(hosts).options_for(HealthOptions).fail_on]
+
+
+def _report_lines(play: Play, result: HealthResult) -> list[str]:
+    managers = play.members("swarm_managers_group")
+    now = play.now
     lines = []
     for swarm in result.swarms:
+        fatal = _fatal(play, hosts_in(swarm))
         # The summary callback moves the problems to the end, away from the heading of their swarm.
         where = f" [swarm {swarm.cluster_id}]" if len(result.swarms) > 1 else ""
         has_details = swarm.restore_window or swarm.data
@@ -330,15 +387,18 @@ def _fails_run(finding: Finding, fatal: t.Container[str]) -> bool:
     return finding.severity in fatal and (finding.id, finding.severity) != (RECOVERY_GAP, "warning")
 
 
-def _failures(result: HealthResult, fatal: t.Container[str]) -> list[str]:
-    failures = [
-        f"swarm {swarm.cluster_id}: {_describe(finding)}"
-        for swarm in result.swarms
-        for finding in swarm.findings
-        if _fails_run(finding, fatal)
-    ]
-    if "error" in fatal:
-        failures += _inventory_errors(result)
+def _failures(play: Play, result: HealthResult) -> list[str]:
+    failures = []
+    for swarm in result.swarms:
+        fatal = _fatal(play, hosts_in(swarm))
+        failures += [
+            f"swarm {swarm.cluster_id}: {_describe(finding)}"
+            for finding in swarm.findings
+            if _fails_run(finding, fatal)
+        ]
+    others = [other for other in result.others if "error" in _fatal(play, [other.host])]
+    if others or "error" in _fatal(play, play.hosts):
+        failures += _inventory_errors(dataclasses.replace(result, others=others))
     return failures
 
 
@@ -362,17 +422,29 @@ def remedy(play: Play) -> RemedyPlan:
     """Plan the repairs in every swarm that has a leader."""
     repairs = RemedyPlan(may_act=not play.needs_confirmation)
     troubles = _troubles(play)
-    names: list[str] = []
+    names: dict[str, list[str]] = {}  # by remedy
     for swarm in play.required("result", HealthResult).swarms:
-        if not swarm.host:
+        hosts = hosts_in(swarm)
+        own = play.for_hosts(hosts)
+        wanted = own.options_for(HealthOptions).remedy
+        if not swarm.host or wanted == "none":
             continue
-        steps, lines = plan_repairs(play, swarm, swarm.host, troubles)
+        steps, lines = plan_repairs(own, swarm, swarm.host, troubles)
+        try:
+            play.adopt_settings(hosts, must_agree=bool(steps))
+            if steps and play.lacks_confirmation(hosts):
+                raise Refused(
+                    "repair its managers", "that is not confirmed for this swarm", "Set health_confirmed to true"
+                )
+        except Refused as error:
+            repairs.left_out.append(f"swarm {swarm.cluster_id}: {error}")
+            continue
         repairs.lines += lines
-        names += [step.name for step in steps if step.replaces or step.awaits_manager]
+        if repaired := [step.name for step in steps if step.replaces or step.awaits_manager]:
+            names.setdefault(wanted, []).extend(repaired)
         if steps and not play.check:
             repairs.steps[swarm.host] = steps
-    if names:
-        repairs.intent = f"{', '.join(names)} will be {PAST_TENSE[play.options_for(HealthOptions).remedy]}."
+    repairs.intent = " ".join(f"{', '.join(names[kind])} will be {PAST_TENSE[kind]}." for kind in names)
     return repairs
 
 
@@ -394,10 +466,10 @@ add_application_check(PLANNER, expected_applications, required=["__health_info"]
 
 
 def _broken_by_remedy(play: Play) -> list[str]:
-    """The failures of the check that follows the repairs."""
+    """The repairs that were refused, and the failures of the check that follows the others."""
     if play.options_for(HealthOptions).remedy == "none":  # any results are those of an earlier run in this play
         return []
-    repairs = play.outcome("remedy", RemedyPlan).value
-    if repairs is None or not repairs.steps:
-        return []
-    return play.required("applications", ApplicationsPlan).failures
+    repairs = play.outcome("remedy", RemedyPlan).value or RemedyPlan()
+    if not repairs.steps:
+        return repairs.left_out
+    return repairs.left_out + play.required("applications", ApplicationsPlan).failures

@@ -20,15 +20,15 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.history impo
     HistoryResult,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.layout import table
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.history import HistoryOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, strays, swarms_of
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 _ATTEMPTED = "read the history"
 _ANY_SWARM = "any"
 _ACTIONS = {"create": "created", "update": "changed", "remove": "REMOVED"}
@@ -48,16 +48,34 @@ class HistoryPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class HistoryReport(Plan):
-    json_lines: str = ""  #: the content of history_file
+    files: dict[str, str] = dataclasses.field(default_factory=dict)  #: the JSON lines of each history_file
 
 
 @PLANNER.phase(required=["__history_info"])
 def plan(play: Play) -> HistoryPlan:
-    """Choose one manager per swarm, or one host for the archive."""
-    responding = [host for host in play.hosts if not play.infos[host].is_silent]
-    if play.shared.swarm_archive:
-        return _choose_archive_reader(play.infos, play.shared.swarm_archive_on, responding)
-    return _choose_log_readers(play.infos, responding)
+    """Choose one manager per swarm, or one host for each archive."""
+    swarms = swarms_of(play.infos)
+    by_source: dict[tuple[str, str | None], dict[str, HostInfo]] = {}
+    for infos in [
+        *(swarm.infos for swarm in swarms),
+        *({host: play.infos[host]} for host in strays(play.infos, swarms)),
+    ]:
+        site = play.adopt_settings(infos, must_agree=False).shared
+        by_source.setdefault((site.swarm_archive, site.swarm_archive and site.swarm_archive_on), {}).update(infos)
+    decided = HistoryPlan(swarms={}, unread=[])
+    for (archive, archive_host), infos in by_source.items():
+        responding = [host for host in play.hosts if host in infos and not infos[host].is_silent]
+        part = (
+            _choose_archive_reader(infos, archive_host, responding)
+            if archive
+            else _choose_log_readers(infos, responding)
+        )
+        decided.steps.update(part.steps)
+        decided.swarms.update(part.swarms)
+        decided.unread += part.unread
+    if not decided.steps:
+        raise Refused(_ATTEMPTED, f"no manager can read its log ({describe_states(play.infos)})", "Set swarm_archive")
+    return decided
 
 
 def _choose_archive_reader(infos: HostInfos, archive_host: str | None, responding: list[str]) -> HistoryPlan:
@@ -80,8 +98,6 @@ def _choose_log_readers(infos: HostInfos, responding: list[str]) -> HistoryPlan:
             decided.unread.append(
                 f"swarm {swarm.cluster_id}: no host can read its log ({describe_states(swarm.infos)})"
             )
-    if not decided.steps:
-        raise Refused(_ATTEMPTED, f"no manager can read its log ({describe_states(infos)})", "Set swarm_archive")
     return decided
 
 
@@ -93,20 +109,23 @@ def report(play: Play) -> HistoryReport:
     """Print a table for each log."""
     decided = play.required("plan", HistoryPlan)
     result = HistoryReport()
+    members = {host: swarm.infos for swarm in swarms_of(play.infos) for host in swarm.infos}
     for host, cluster_id in decided.steps.items():
+        own = play.for_hosts(members.get(host, [host]), actor=host)
         log = play.outcomes("log", HistoryResult).get(host, Outcome(HistoryResult, NO_ANSWER))
         fetched = play.outcome("archive_taken", FetchedArchive, host)
-        source = (
-            _archive_name(play.shared.swarm_archive, fetched) if cluster_id == _ANY_SWARM else f"swarm {cluster_id}"
-        )
+        source = _archive_name(own.shared.swarm_archive, fetched) if cluster_id == _ANY_SWARM else f"swarm {cluster_id}"
         if fetched.failed:
             result.failures.append(f"{source} on {host}: FAILED: the archive could not be fetched, see above")
         elif log.value is None:
             result.failures.append(f"{source} on {host}: FAILED: {log.cause}")
         else:
-            result.lines += _section(play, host, source, log.value)
+            result.lines += _section(own, host, source, log.value)
             records = ({"source": source, **encode(event)} for event in log.value.events)
-            result.json_lines += "".join(f"{json.dumps(record)}\n" for record in records)
+            if file := own.options_for(HistoryOptions).file:
+                result.files[file] = result.files.get(file, "") + "".join(
+                    f"{json.dumps(record)}\n" for record in records
+                )
     result.failures += decided.unread
     return result
 

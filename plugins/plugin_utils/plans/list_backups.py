@@ -22,9 +22,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.list_backups import ListBackupsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 T = t.TypeVar("T")
 
 
@@ -94,13 +94,20 @@ def destinations(play: Play) -> Destinations:
 
 @PLANNER.phase(required=["__list_backups_local", "__list_backups_destinations", "__list_backups_repositories"])
 def plan(play: Play) -> ListingPlan:
-    inspect = play.options_for(ListBackupsOptions).inspect
-    if inspect < 0:
-        raise Refused("use list_backups_inspect", f"it is {inspect}", "Set it to 0 or more")
-    readers: dict[tuple[str, ...], str] = {}
-    for host, configured in _values(play, "repositories", Overviews).items():
-        readers.setdefault(tuple(repository.name for repository in configured.repositories), host)
+    readers: dict[tuple[object, ...], str] = {}
+    for host in play.hosts:
+        own = play.adopt_settings([host], must_agree=False)
+        inspect = own.options_for(ListBackupsOptions).inspect
+        if inspect < 0:
+            raise Refused("use list_backups_inspect", f"it is {inspect}", "Set it to 0 or more")
+        if configured := play.outcome("repositories", Overviews, host).value:
+            names = [repository.name for repository in configured.repositories]
+            readers.setdefault((own.shared.swarm_archive_cluster_id, *names), host)
     return ListingPlan(queries=_queries(play), readers=list(readers.values()))
+
+
+def _wanted_swarm(play: Play, host: str) -> str:
+    return play.for_host(host).shared.swarm_archive_cluster_id or ""
 
 
 def _values(play: Play, name: str, kind: type[T]) -> dict[str, T]:
@@ -118,13 +125,14 @@ def _queries(play: Play) -> dict[str, list[CopyQuery]]:
     queries: dict[str, list[CopyQuery]] = {host: [] for host in play.hosts}
     taken = set()
     for host in sorted(configured, key=lambda name: name not in answering):
+        cluster_id = _wanted_swarm(play, host)
         for entry in configured[host].entries:
             if not entry.host and host in answering:
                 queries[host].append(CopyQuery(entry, host, f"{entry.target} on {host}"))
-            elif entry.target not in taken:
+            elif (entry.target, cluster_id) not in taken:
                 label = entry.target if entry.host else f"{entry.target} on the controller"
                 queries[host].append(CopyQuery(entry, entry.host or "localhost", label))
-            taken.add(entry.target)
+            taken.add((entry.target, cluster_id))
     return queries
 
 
@@ -137,10 +145,9 @@ def report(play: Play) -> BackupList:
     After a disaster some places are always gone, so they fail the run only if no backup is left, or on request.
     """
     found = BackupList()
-    cluster_id = play.shared.swarm_archive_cluster_id or ""
     for host, outcome in play.outcomes("local", StoredArchives).items():
-        found.add_archives(f"the backup directory of {host}", outcome, cluster_id)
-    _add_copies(found, play, cluster_id)
+        found.add_archives(f"the backup directory of {host}", outcome, _wanted_swarm(play, host))
+    _add_copies(found, play)
     repositories = [overview for read in _values(play, "points", Overviews).values() for overview in read.repositories]
     for number, repository in enumerate(repositories):
         if repository not in repositories[:number]:  # swarms may share a repository
@@ -156,15 +163,17 @@ def report(play: Play) -> BackupList:
     return found
 
 
-def _add_copies(found: BackupList, play: Play, cluster_id: str) -> None:
+def _add_copies(found: BackupList, play: Play) -> None:
     problems = {
         resolved.problem for resolved in _values(play, "destinations", Destinations).values() if resolved.problem
     }
     found.unread += [UnreadPlace("swarm_copies", problem) for problem in sorted(problems)]
     seen = []
-    for outcome in (item for loop in play.outcomes("copied", StoredArchives).values() for item in loop.items):
+    listings = [(host, item) for host, loop in play.outcomes("copied", StoredArchives).items() for item in loop.items]
+    for host, outcome in listings:
+        cluster_id = _wanted_swarm(play, host)
         query = outcome.loop_item(CopyQuery)
-        answer = (query.entry.target, outcome.value, outcome.cause)
+        answer = (query.entry.target, cluster_id, outcome.value, outcome.cause)
         if answer in seen:  # the managers share this repository
             continue
         seen.append(answer)

@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import HealthResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import HealthResult, hosts_in
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
     NEW_TURNS,
     TURNS,
@@ -42,29 +42,38 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress
     is_out_of_time,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.scheduler import SwarmScheduler
-from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import describe_work, require_work
+from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import require_work
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import failed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 
 
 @PLANNER.phase(required=["health_result", "__health_info", "__maintain_packages"])
 def plan(play: Play) -> MaintainPlan:
     """Decide which nodes are maintained, and in which order."""
-    options = play.options_for(MaintainOptions)
-    require_work(options)
     swarms = play.required("health_result", HealthResult).swarms
     if not swarms:
         raise Refused("maintain nodes", "no swarm was found: no host of this play is a manager", "Check the inventory")
-    decided = MaintainPlan(run=moment_text(play.now), work=describe_work(options), turns={turn: {} for turn in TURNS})
+    decided = MaintainPlan(run=moment_text(play.now), turns={turn: {} for turn in TURNS})
     for swarm in swarms:
+        hosts = hosts_in(swarm)
+        decided.swarms[swarm.cluster_id] = hosts
+        try:
+            play.adopt_settings(hosts, must_agree=True)
+            require_work([play.for_host(host).options_for(MaintainOptions) for host in hosts])
+        except Refused as error:
+            if len(swarms) == 1:
+                raise
+            decided.left_out.append(f"swarm {swarm.cluster_id} is skipped: {error}")
+            continue
         SwarmScheduler(play, swarm, decided).schedule()
+        if any(host in decided.turns[turn] for turn in NEW_TURNS for host in hosts):
+            decided.fresh += hosts
     decided.lines += [failed(reason) for reason in decided.left_out]
-    decided.fresh = any(decided.turns[turn] for turn in NEW_TURNS)
     if decided.nodes:
         decided.intent = f"{len(decided.nodes)} node(s) will be maintained, in each swarm one after the other."
     return decided
@@ -99,10 +108,11 @@ def proceed(play: Play) -> RoundPlan:
     The nodes that an earlier run has left in maintenance are resumed before the backup.
     """
     decided = play.required("plan", MaintainPlan)
-    if is_out_of_time(decided, play.options_for(MaintainOptions).minutes, play.now):
-        return RoundPlan(hosts=[])
     steps = decided.nodes
     stopped = set()
+    for cluster_id, of_swarm in decided.swarms.items():
+        if is_out_of_time(decided, play.for_hosts(of_swarm).options_for(MaintainOptions).minutes, play.now):
+            stopped.add(cluster_id)
     for host, step in steps.items():
         progress = MaintenanceProgress(play, host)
         if progress.has_started and not progress.has_succeeded:
@@ -180,7 +190,6 @@ def clean_up(play: Play) -> CleanupPlan:
 def report(play: Play) -> MaintainReport:
     """Report the outcome for each node, and fail if anything failed or was skipped."""
     decided = play.required("plan", MaintainPlan)
-    options = play.options_for(MaintainOptions)
     nodes = {node.id: node for info in play.host_infos("now").values() for node in info.nodes}
     cleaned_up = _cleaned_up(play.outcomes("rest", object))
     out_of_service = {node.id for node in nodes.values() if MaintenanceRecord.of(node.labels)} - cleaned_up
@@ -201,13 +210,16 @@ def report(play: Play) -> MaintainReport:
             result.failures.append(f"{host} is in service as before: {progress.failure()}.")
         else:
             waiting.append(host)
-    if waiting:
-        reason = ""
-        if is_out_of_time(decided, options.minutes, play.now):
-            reason = f", because {options.minutes} minutes have passed. Run again to continue"
-        result.lines.append(f"not started: {', '.join(waiting)}{reason}")
+    for hosts in decided.swarms.values():
+        options = play.for_hosts(hosts).options_for(MaintainOptions)
+        if not_started := [host for host in waiting if host in hosts]:
+            reason = ""
+            if is_out_of_time(decided, options.minutes, play.now):
+                reason = f", because {options.minutes} minutes have passed. Run again to continue"
+            result.lines.append(f"not started: {', '.join(not_started)}{reason}")
+        elif options.rebalance and not decided.nodes.keys().isdisjoint(hosts) and not play.check:
+            result.rebalance += hosts
     result.failures += [*decided.left_out, *backup_problems(play).values(), *_broken_at_the_end(play, decided)]
-    result.rebalance = options.rebalance and bool(decided.nodes) and not waiting and not play.check
     return result
 
 

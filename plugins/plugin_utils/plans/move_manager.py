@@ -33,12 +33,19 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_manager import MoveManagerOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint, with_their_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import single_manager_move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
 
-PLANNER = Planner()
+
+def _subject(play: Play) -> list[str]:
+    """Return the hosts of the swarms whose managers move."""
+    moving = _named_hosts(play) or [host for host in _participants(play) if _needs_move(play, host)]
+    return with_their_swarms(play.infos, moving)
+
+
+PLANNER = Planner(subject=Subject(_subject, ["__move_manager_info"]))
 add_application_check(PLANNER, required=["__move_manager_info"])
 #: Seconds to wait for a quorum after old addresses were added.
 _QUORUM_TIMEOUT = 120

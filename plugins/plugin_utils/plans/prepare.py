@@ -17,9 +17,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 
-PLANNER = Planner(settings=["copy", "fetch", "repository"])
+PLANNER = Planner(settings=["copy", "fetch", "repository"], subject=EACH_SWARM)
 #: What Python 3.6 says about our modules, and what Ansible says about a Python that is too old for it.
 _OLD_PYTHON = ("future feature annotations is not defined", "requires a minimum of Python", "Ansible requires Python")
 
@@ -43,17 +43,17 @@ class CrashOutput:
 def plan(play: Play) -> PreparePlan:
     """Give each host the optional programs that the configured copies and data backups need there."""
     decided = PreparePlan(steps={host: [] for host in play.hosts})
-    managers = play.members("swarm_managers_group")
-    workers = play.members("swarm_workers_group")
-    nodes = {
-        host
-        for group in ("swarm_managers_group", "swarm_workers_group")
-        for host in play.groups.get(play.options[group], ())
-    }
-    decided.may_move_data = [*managers, *workers] if len(nodes) > 1 else []
-    if play.shared.swarm_data_repository or play.shared.swarm_data_use_copy:
-        decided.with_data = [*managers, *workers]
-    programs = {*_programs_of_copies(play.shared, managers), *_programs_of_data(play.shared, [*managers, *workers])}
+    programs: set[tuple[str, str]] = set()
+    for host in play.hosts:
+        site = play.adopt_settings([host], must_agree=False).shared
+        managers = play.groups.get(site.swarm_managers_group, ())
+        nodes = {*managers, *play.groups.get(site.swarm_workers_group, ())}
+        if host in nodes and len(nodes) > 1:
+            decided.may_move_data.append(host)
+        if host in nodes and (site.swarm_data_repository or site.swarm_data_use_copy):
+            decided.with_data.append(host)
+        programs.update(_programs_of_copies(site, [host] if host in managers else []))
+        programs.update(_programs_of_data(site, [host] if host in nodes else []))
     for host, program in sorted(programs):
         if program == "rclone":
             use = "swarm_data_copies" if play.shared.swarm_data_copies else "the directory of swarm_data_repository"
@@ -108,9 +108,10 @@ def report(play: Play) -> Plan:
             decided.lines.append(f"{host}: restic reaches {place}")
         if outcome.cause or route.cause:
             decided.failures.append(f"{host}: {_cause(outcome) or route.cause}.")
-    for copy in copies_of(play.shared.swarm_data_copies):
-        if isinstance(copy.parsed, SwarmError):  # no failure, because its password file may be installed later
-            decided.lines.append(warning(f"backup_data would fail. {copy.parsed}"))
+    copies = [copy for host in play.hosts for copy in copies_of(play.for_host(host).shared.swarm_data_copies)]
+    # These are no failures, because a password file may be installed later.
+    problems = dict.fromkeys(str(copy.parsed) for copy in copies if isinstance(copy.parsed, SwarmError))
+    decided.lines += [warning(f"backup_data would fail. {problem}") for problem in problems]
     ready = len(outcomes) - len(decided.failures)
     decided.verdict.append(f"{ready} of {len(outcomes)} hosts {'would be' if play.check else 'are'} ready")
     return decided

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
@@ -14,12 +15,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rebalance import RebalanceOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__rebalance_info"])
 
 
@@ -31,15 +32,30 @@ class RebalancePlan(Plan):
 @PLANNER.phase(required=["__rebalance_info"])
 def plan(play: Play) -> RebalancePlan:
     """Choose one manager of each swarm."""
-    options = play.options_for(RebalanceOptions)
-    if not (options.services or options.labels):
-        remedy = "Set rebalance_services, where * stands for all, or rebalance_labels"
-        raise Refused("rebalance services", "none were chosen", remedy)
-    swarms = [swarm for swarm in swarms_of(play.infos) if not swarm.problem]
+    _require_choice(play)
+    swarms = [swarm for swarm in _swarms(play) if not swarm.problem]
     return RebalancePlan(
         lines=[f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services" for swarm in swarms],
         steps={str(swarm.host): swarm.cluster_id for swarm in swarms},
     )
+
+
+def _require_choice(play: Play) -> None:
+    options = play.options_for(RebalanceOptions)
+    if not (options.services or options.labels):
+        remedy = "Set rebalance_services, where * stands for all, or rebalance_labels"
+        raise Refused("rebalance services", "none were chosen", remedy)
+
+
+def _swarms(play: Play) -> t.Iterator[Swarm]:
+    """Yield the swarms of the play. Unusable settings are a problem of their swarm."""
+    for swarm in swarms_of(play.infos):
+        try:
+            _require_choice(play.adopt_settings(swarm.infos, must_agree=True))
+        except Refused as error:
+            yield dataclasses.replace(swarm, problem=str(error))
+        else:
+            yield swarm
 
 
 @PLANNER.phase(required=["__rebalance_chosen"])
@@ -58,7 +74,7 @@ def move_request(play: Play) -> MoveRequest:
 def report(play: Play) -> Plan:
     """Report the outcome for the services of each swarm."""
     outcomes = {host: with_progress(outcome) for host, outcome in play.outcomes("outcome", RebalanceResult).items()}
-    return report_swarms(play.infos, swarms_of(play.infos), outcomes, summarize)
+    return report_swarms(play.infos, list(_swarms(play)), outcomes, summarize)
 
 
 def with_progress(outcome: Outcome[RebalanceResult]) -> Outcome[RebalanceResult]:

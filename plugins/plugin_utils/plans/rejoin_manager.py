@@ -27,12 +27,19 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rejoin_manager import RejoinManagerOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint, Swarm
 
-PLANNER = Planner()
+
+def _subject(play: Play) -> list[str]:
+    """Return the host and those of the swarm that it rejoins."""
+    target = play.options_for(RejoinManagerOptions).host
+    return [target, *_find_swarm(play.infos, target).infos] if target in play.infos else []
+
+
+PLANNER = Planner(subject=Subject(_subject, ["__rejoin_manager_info"]))
 add_application_check(PLANNER, required=["__rejoin_manager_info"])
 
 

@@ -25,7 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swar
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_node import RemoveNodeOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
@@ -34,7 +34,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workl
     workloads_of,
 )
 
-PLANNER = Planner()
+
+def _subject(play: Play) -> list[str]:
+    """Return the hosts of the node's swarm."""
+    wanted = play.options_for(RemoveNodeOptions).node
+    cluster_id = _find_node(play.infos, wanted)[0] or play.infos.get(wanted, HostInfo()).cluster_id
+    return [host for swarm in swarms.swarms_of(play.infos) if swarm.cluster_id == cluster_id for host in swarm.infos]
+
+
+PLANNER = Planner(subject=Subject(_subject, ["__remove_node_info"]))
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -229,7 +237,9 @@ def _intent(name: str, removal: RemovalPlan, infos: HostInfos) -> str:
 
 def expected_applications(play: Play) -> Expected:
     removed = [node.id for node in play.required("plan", RemovalPlan).nodes]
-    return expectations.after_drain(play, removed, allow_stranded=play.options_for(RemoveNodeOptions).allow_stranded)
+    return expectations.after_drain(
+        play, removed, allow_stranded=lambda own: own.options_for(RemoveNodeOptions).allow_stranded
+    )
 
 
 add_application_check(PLANNER, expected_applications, required=["__remove_node_info", "__remove_node_plan"])

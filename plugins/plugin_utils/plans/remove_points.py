@@ -23,9 +23,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_points import RemovePointsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import POINT_SOURCE
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -33,9 +34,10 @@ class RemovalRequest(Plan):
     ids: list[str]
 
 
-@PLANNER.phase()
+@PLANNER.phase(compared=["repository"])
 def begin(play: Play) -> RemovalRequest:
     """Accept only IDs: a time or `latest` could mean another point in the confirmed run than in its plan."""
+    play.require_agreement("remove_points_", *POINT_SOURCE)
     given = parse_list(play.options_for(RemovePointsOptions).ids, names=True)
     ids = list(dict.fromkeys(str(point_id).upper() for point_id in given))
     malformed = [point_id for point_id in given if not created_of(str(point_id).upper())]

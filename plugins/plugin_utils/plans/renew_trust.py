@@ -25,16 +25,18 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import CaResult, RootCa
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import CopyDestination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import require_escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import failed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.renew_trust import RenewTrustOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of, strays, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import EXTEND_ROOT_CA
 
-PLANNER = Planner(settings=["copy"])
+PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__renew_trust_info"])
 _ATTEMPTED = "renew the root CA, the join tokens and the unlock key"
 #: Seconds by which the certificate of a root CA may be dated before its creation.
@@ -46,6 +48,8 @@ class RenewalPlan(Plan):
     steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID of each manager that rotates a CA
     unlock_keys: dict[str, str]  #: the swarms whose unlock key is rotated, in the form of rotate_unlock_key_only
     former: dict[str, str]  #: for each host, the SHA-256 of the root CA that is replaced
+    is_confirmed: bool = False  #: for any swarm
+    left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each swarm that its settings exclude
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -57,7 +61,7 @@ class CopyListingPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class ArchivesPlan(Plan):
-    backup: bool  #: whether to take a backup, because a swarm has no archive with its current keys
+    backup: list[str]  #: the hosts of the swarms that have no archive with their current keys
 
 
 @PLANNER.phase(required=["__renew_trust_info"])
@@ -66,14 +70,27 @@ def plan(play: Play) -> RenewalPlan:
     swarms = swarms_of(play.infos)
     _require_valid_root_ca(play)
     _require_all_nodes(play.infos, swarms)
-    result = RenewalPlan(unlock_keys={}, former={})
+    result = RenewalPlan(unlock_keys={}, former={}, is_confirmed=not play.needs_confirmation)
     renewed = []
     for swarm in swarms:
         cluster = swarm.view.facts.cluster
         root_ca = _root_ca(swarm)
         age = days_since(root_ca.root_ca_issued, play.now)
         is_rotating = cluster is not None and cluster.root_rotation_in_progress
-        if not is_rotating and age < play.options_for(RenewTrustOptions).older_than:
+        try:
+            own = play.adopt_settings(swarm.infos, must_agree=True)
+            is_due = is_rotating or age >= own.options_for(RenewTrustOptions).older_than
+            if is_due and cluster and cluster.autolock:
+                require_escrow(own, _ATTEMPTED)
+            if is_due and play.lacks_confirmation(swarm.infos):
+                raise Refused(_ATTEMPTED, "it is not confirmed for this swarm", "Set renew_trust_confirmed to true")
+        except Refused as error:
+            if len(swarms) == 1:
+                raise
+            result.left_out.append(f"swarm {swarm.cluster_id} is skipped: {error}")
+            result.lines.append(failed(result.left_out[-1]))
+            continue
+        if not is_due:
             result.lines.append(
                 f"swarm {swarm.cluster_id}: its root CA is {age:.1f} days old and will be kept. "
                 "Set renew_trust_older_than to 0 to renew it anyway"
@@ -84,12 +101,6 @@ def plan(play: Play) -> RenewalPlan:
         result.former.update(dict.fromkeys(swarm.infos, root_ca.root_ca_sha256))
         if cluster and cluster.autolock:
             result.unlock_keys[swarm.cluster_id] = ""
-    if result.unlock_keys and not play.has_escrow:
-        raise Refused(
-            _ATTEMPTED, "there is no escrow to store the unlock key", "Set swarm_escrow_file or swarm_escrow_program"
-        )
-    if result.unlock_keys and play.escrow_refusal:
-        raise play.escrow_refusal
     if renewed:
         result.intent = (
             f"Swarm {' and '.join(renewed)} will get a new root CA, new join tokens and, with autolock, a new unlock key. "
@@ -124,18 +135,18 @@ def prove(play: Play) -> Plan:
 @PLANNER.phase(required=["__renew_trust_now"])
 def places(play: Play) -> CopyListingPlan:
     """Assign the entries of swarm_copies to the managers. One manager is enough for an entry with a named host."""
-    managers = [host for host, info in play.host_infos("now").items() if info.state == "manager"]
-    copies = copy_plan(play)
     steps = {}
-    for host in managers:
-        steps[host] = [copy for copy in copies if not copy.host or host == managers[0]]
+    for swarm in swarms_of(play.host_infos("now")):
+        managers = [host for host, info in swarm.infos.items() if info.state == "manager"]
+        for host in managers:
+            steps[host] = [copy for copy in copy_plan(play.for_host(host)) if not copy.host or host == managers[0]]
     return CopyListingPlan(steps=steps)
 
 
 @PLANNER.phase(required=["__renew_trust_made", "__renew_trust_now", "__renew_trust_listed", "__renew_trust_copies"])
 def archives(play: Play) -> ArchivesPlan:
     """List the archives and copies that contain old keys, and decide whether to take a backup."""
-    result = ArchivesPlan(backup=False)
+    result = ArchivesPlan(backup=[])
     for swarm in swarms_of(play.host_infos("now")):
         up_to_date = []
         for host in swarm.infos:
@@ -145,8 +156,9 @@ def archives(play: Play) -> ArchivesPlan:
                 result.lines.append(f"archives on {host} with the old keys, opened by {key}: {', '.join(paths)}")
         names = {os.path.basename(archive.path) for archive in up_to_date}
         result.lines += dict.fromkeys(_outdated_copies(play, swarm, names))
-        if play.options_for(RenewTrustOptions).confirmed and not any(archive.good for archive in up_to_date):
-            result.backup = True
+        is_confirmed = play.for_hosts(swarm.infos).options_for(RenewTrustOptions).confirmed
+        if is_confirmed and not any(archive.good for archive in up_to_date):
+            result.backup += swarm.infos
     return result
 
 
@@ -241,8 +253,8 @@ def _classify_archives(
 def _outdated_copies(play: Play, swarm: Swarm, up_to_date: t.Container[str]) -> t.Iterator[str]:
     """List the copies that predate the root CA. They may be encrypted, so their file names decide."""
     rotated = moment(_root_ca(swarm).root_ca_issued) + _BACKDATED
-    for outcome in play.outcomes("copies", ArchiveListing).values():
-        for listing in outcome.items:
+    for host in swarm.infos:
+        for listing in play.outcome("copies", ArchiveListing, host).items:
             target = listing.loop_item(CopyDestination).target
             if listing.value is None:
                 yield f"{target} may hold copies with the old keys, but could not be listed: {listing.cause}"

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.successor_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.repair import RepairOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     describe_states,
@@ -57,7 +57,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.model import 
     Rescue,
 )
 
-PLANNER = Planner()
+
+def _subject(play: Play) -> list[str]:
+    """Return the hosts of the damaged swarm."""
+    return list(selection.damaged_swarm(play.infos, play.outcomes("diagnosis", RepairResult))[1])
+
+
+PLANNER = Planner(subject=Subject(_subject, ["__repair_info", "__repair_diagnosis"]))
 _RECOVER = "Bring the other managers back, or run: ansible-playbook quorate.swarm.recover_quorum"
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import typing as t
 
@@ -32,6 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     StrayHost,
     SwarmHealth,
     VolumeHealth,
+    hosts_in,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.status_page import (
     Card,
@@ -47,11 +49,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.status_page i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.report import ReportOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_summary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.health import RepositoriesPlan, worst_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.history import brief
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 _DAY = 86400
 #: The length of the backup timeline.
 _BACKUP_DAYS = 30
@@ -70,9 +73,18 @@ class ReportStats:
     files: list[str]
 
 
+@dataclasses.dataclass(frozen=True)
+class PlacedPage:
+    """The page of the swarms that name the same directory."""
+
+    host: str
+    directory: str
+    page: Page
+
+
 @dataclasses.dataclass(kw_only=True)
 class ReportPlan(Plan):
-    page: Page
+    pages: list[PlacedPage] = dataclasses.field(default_factory=list)
     stats: ReportStats | None = None
 
 
@@ -85,21 +97,42 @@ class _ArchiveRow:
     problem: str = ""
 
 
-@PLANNER.phase(required=["health_result", "__report_history", "__report_points"])
+@PLANNER.phase(required=["health_result", "__report_history", "__report_points"], optional=["__health_repositories"])
 def plan(play: Play) -> ReportPlan:
-    """Lay out the page, and say where it will be written."""
+    """Lay out the pages, and say where they will be written."""
     result = play.required("health_result", HealthResult)
-    options = play.options_for(ReportOptions)
-    cards = [_swarm_card(play, swarm) for swarm in result.swarms]
-    if result.others:
-        cards.append(_strays_card(result.others))
-    page = Page(options.title, result.worst or "healthy", _verdict(result.worst), moment_text(play.now), cards)
-    files = [f"{options.directory}/quorate-swarm.{kind}" for kind in ("html", "md")]
-    return ReportPlan(
-        lines=[f"{page.verdict}. Will write {files[0]} on {options.host}"],
-        page=page,
-        stats=ReportStats(good=result.worst != "error", host=options.host, files=files),
-    )
+    swarms = collections.defaultdict(list)
+    for swarm in result.swarms:
+        play.adopt_settings(hosts_in(swarm), must_agree=False)
+        swarms[_place(play, hosts_in(swarm))].append(swarm)
+    others = collections.defaultdict(list)
+    for other in result.others:
+        has_place = play.for_host(other.host).options_for(ReportOptions).directory
+        others[_place(play, [other.host] if has_place else play.hosts)].append(other)
+    decided = ReportPlan()
+    for host, directory in list({**swarms, **others}) or [_place(play, play.hosts)]:
+        page = _page(play, swarms[host, directory], others[host, directory])
+        decided.pages.append(PlacedPage(host, directory, page))
+        decided.lines.append(f"{page.verdict}. Will write {directory}/quorate-swarm.html on {host}")
+    files = [f"{placed.directory}/quorate-swarm.{kind}" for placed in decided.pages for kind in ("html", "md")]
+    decided.stats = ReportStats(good=result.worst != "error", host=decided.pages[0].host, files=files)
+    return decided
+
+
+def _place(play: Play, hosts: t.Sequence[str]) -> tuple[str, str]:
+    """Return the host and the directory of the page that shows these hosts."""
+    options = play.for_hosts(hosts).options_for(ReportOptions)
+    return options.host, options.directory
+
+
+def _page(play: Play, swarms: t.Sequence[SwarmHealth], others: t.Sequence[StrayHost]) -> Page:
+    cards = [_swarm_card(play.for_hosts(hosts_in(swarm)), swarm) for swarm in swarms]
+    if others:
+        cards.append(_strays_card(others))
+    hosts = [*(host for swarm in swarms for host in hosts_in(swarm)), *(other.host for other in others)]
+    title = play.for_hosts(hosts).options_for(ReportOptions).title
+    worst = worst_of(swarms, others)
+    return Page(title, worst or "healthy", _verdict(worst), moment_text(play.now), cards)
 
 
 def _events(play: Play, swarm: SwarmHealth) -> list[HistoryEvent]:
@@ -109,7 +142,9 @@ def _events(play: Play, swarm: SwarmHealth) -> list[HistoryEvent]:
 
 def _repositories(play: Play, swarm: SwarmHealth) -> list[RepositoryOverview]:
     """The repository and then its copies, each with the points of this swarm."""
-    listed = play.outcome("points", Overviews).value or Overviews([])
+    readers = (play.outcome("health_repositories", RepositoriesPlan).value or RepositoriesPlan()).steps
+    reader = next((host for host, cluster_ids in readers.items() if swarm.cluster_id in cluster_ids), "")
+    listed = play.outcome("points", Overviews, reader).value or Overviews([])
     repositories = []
     for repository in listed.repositories:
         points = [point for point in repository.points if point.cluster_id == swarm.cluster_id]

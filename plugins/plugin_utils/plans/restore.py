@@ -58,7 +58,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, parking, replacements
@@ -100,7 +100,20 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_statu
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
-PLANNER = Planner(settings=["data"])
+
+def _subject(play: Play) -> list[str]:
+    """Return all hosts but those of other swarms that have a quorum. None before the hosts are inspected."""
+    if all(info.is_silent for info in play.infos.values()):
+        return []
+    target = _select_host(play, None)
+    others = {
+        host for swarm in swarms_of(play.infos) if swarm.host and target not in swarm.infos for host in swarm.infos
+    }
+    hosts = [host for host in play.hosts if host not in others]
+    return list(play.hosts) if set(hosts).isdisjoint(play.members("swarm_managers_group")) else hosts
+
+
+PLANNER = Planner(settings=["data"], subject=Subject(_subject, ["__restore_info"]))
 
 
 @PLANNER.phase()
@@ -109,7 +122,7 @@ def mark(play: Play) -> Plan:
     return Plan()
 
 
-@PLANNER.phase(required=["__restore_info"])
+@PLANNER.phase(required=["__restore_info"], compared=["repository"])
 def lost(play: Play) -> LostSwarms:
     """Name the swarms that the recovery point may belong to."""
     return LostSwarms(swarms=_lost_swarms(play.infos, _select_host(play, None), play.options_for(RestoreOptions)))

@@ -24,9 +24,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_files import RestoreFilesOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import POINT_SOURCE
 
-PLANNER = Planner(settings=["data"])
+PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
 _ATTEMPTED = "restore files"
 _TO_RESTORE = "add -e restore_files_directory=DIRECTORY or -e restore_files_as_volume=true"
 
@@ -63,12 +64,14 @@ class _ExtractionFailure:
     error_details: _Details = dataclasses.field(default_factory=_Details)
 
 
-@PLANNER.phase(required=["__restore_files_point"])
+@PLANNER.phase(required=["__restore_files_point"], compared=["repository"])
 def plan(play: Play) -> FilesPlan:
     """Plan the extraction.
 
     Without a source it lists the copies of the point, and without a destination the files of the copy.
     """
+    play.require_agreement("restore_files_", *POINT_SOURCE)
+    play.adopt_settings(play.hosts, must_agree=False)
     options = play.options_for(RestoreFilesOptions)
     chosen = play.required("point", ChosenPoint)
     point = chosen.point

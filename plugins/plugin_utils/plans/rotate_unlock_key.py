@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import Rotation, rotations_of
@@ -23,10 +22,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rot
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__rotate_unlock_key_info"])
 #: Seconds to wait for a leader, and for a manager to adopt a new key.
 WAIT = 60
@@ -36,7 +35,7 @@ WAIT = 60
 class RotationPlan(Plan):
     #: The cluster ID of each manager that stores the current key in the escrow.
     steps: dict[str, str] = dataclasses.field(default_factory=dict)
-    timeout: int  #: seconds
+    timeouts: dict[str, int] = dataclasses.field(default_factory=dict)  #: seconds, for each manager that takes part
 
 
 @dataclasses.dataclass(frozen=True)
@@ -99,17 +98,13 @@ class RotationReport(Plan):
 @PLANNER.phase(required=["__rotate_unlock_key_info"])
 def plan(play: Play) -> RotationPlan:
     """Select the managers that take part."""
-    if not play.has_escrow:
-        raise Refused(
-            "rotate the unlock key", "there is no escrow to store it", "Set swarm_escrow_file or swarm_escrow_program"
-        )
-    if play.escrow_refusal:
-        raise play.escrow_refusal
-    result = RotationPlan(timeout=play.shared.swarm_wait_timeout or WAIT)
+    result = RotationPlan()
     for rotation in rotations_of(play):
         swarm = rotation.swarm
         if not rotation.problem:
             result.steps[str(swarm.host)] = swarm.cluster_id
+            for host in rotation.hosts:
+                result.timeouts[host] = play.for_hosts(swarm.infos, actor=host).shared.swarm_wait_timeout or WAIT
             result.lines.append(f"swarm {swarm.cluster_id}: will check the key on {', '.join(rotation.hosts)}")
     return result
 
@@ -129,7 +124,8 @@ def change(play: Play) -> ChangePlan:
     for rotation in rotations_of(play):
         if rotation.problem:
             continue
-        step, description = _choose_change(play.options_for(RotateUnlockKeyOptions), play.now, rotation)
+        options = play.for_hosts(rotation.swarm.infos).options_for(RotateUnlockKeyOptions)
+        step, description = _choose_change(options, play.now, rotation)
         result.lines.append(f"swarm {rotation.swarm.cluster_id}: {description}")
         if step:
             result.steps[str(rotation.swarm.host)] = step
@@ -182,7 +178,6 @@ def retire(play: Play) -> RetirementPlan:
 )
 def report(play: Play) -> RotationReport:
     """Report the result for each swarm."""
-    options = play.options_for(RotateUnlockKeyOptions)
     rotations = {rotation.swarm.cluster_id: rotation for rotation in rotations_of(play)}
 
     def describe(stats: SwarmRotationStats) -> str:
@@ -198,28 +193,34 @@ def report(play: Play) -> RotationReport:
 
     swarm_stats = [_stats_of(rotation) for rotation in rotations.values()]
     swarms = [dataclasses.replace(rotation.swarm, problem=rotation.problem) for rotation in rotations.values()]
-    expected = {host: info for host, info in play.infos.items() if info.aliases.isdisjoint(options.missing_managers)}
+    expected = {}
+    for host, info in play.infos.items():
+        options = play.for_host(host).options_for(RotateUnlockKeyOptions)
+        if not options.only and info.aliases.isdisjoint(options.missing_managers):
+            expected[host] = info
     outcomes = {str(stats.host): Outcome(SwarmRotationStats, vars(stats)) for stats in swarm_stats}
-    summary = report_swarms({} if options.only else expected, swarms, outcomes, describe)
+    summary = report_swarms(expected, swarms, outcomes, describe)
     return RotationReport(
         lines=summary.lines,
         failures=summary.failures,
         stats=RotationStats(good=not summary.failures, swarms=swarm_stats),
-        closing_warnings=_escrow_warnings(play, swarm_stats),
+        closing_warnings=_escrow_warnings(play, list(rotations.values())),
     )
 
 
-def _escrow_warnings(play: Play, swarm_stats: list[SwarmRotationStats]) -> list[str]:
+def _escrow_warnings(play: Play, rotations: list[Rotation]) -> list[str]:
     """Warn that the saved copies of the escrow file lack the keys that this run has made."""
-    escrow_file = play.shared.swarm_escrow_file
-    changed = [stats.cluster_id for stats in swarm_stats if stats.change in ("rotate", "enable")]
-    if play.check or not escrow_file or not changed:
-        return []
+    by_file: dict[str, list[str]] = {}
+    for rotation in rotations:
+        escrow_file = play.for_hosts(rotation.swarm.infos).shared.swarm_escrow_file
+        if escrow_file and rotation.change in ("rotate", "enable") and not play.check:
+            by_file.setdefault(escrow_file, []).append(rotation.swarm.cluster_id)
     return [
         warning(
             f"swarm {' and '.join(changed)} got a new unlock key, and later backups open only with that key. "
             f"Save the escrow again, outside the controller: {escrow_file}"
         )
+        for escrow_file, changed in by_file.items()
     ]
 
 

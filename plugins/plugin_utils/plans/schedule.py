@@ -16,10 +16,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.schedule import ScheduleOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 #: Seconds of random delay for a timer that fires at most once an hour. A more frequent one would skip runs with it.
 RANDOM_DELAY = 900
 #: The least seconds that a data backup keeps for the steps before and after the work of the nodes.
@@ -142,13 +142,14 @@ class _ControlHost:
 @PLANNER.phase(required=_INPUTS)
 def trial(play: Play) -> TrialPlan:
     """Validate the options, and describe the trial that each host must pass before anything is written."""
-    options = play.options_for(ScheduleOptions)
     result = TrialPlan()
-    if options.state == "absent":
-        return result
-    if not options.trial:
-        return TrialPlan(lines=["The command was not tried, because schedule_trial is false"])
     for host in _control_hosts(play):
+        options = play.for_host(host.name).options_for(ScheduleOptions)
+        if options.state == "absent":
+            continue
+        if not options.trial:
+            result.lines = ["The command was not tried, because schedule_trial is false"]
+            continue
         result.steps[host.name] = ScheduleTrial(
             method=_validated_method(options, host),
             user=options.user,
@@ -166,9 +167,9 @@ def trial(play: Play) -> TrialPlan:
 @PLANNER.phase(required=_INPUTS, optional=["__schedule_tried"])
 def plan(play: Play) -> SchedulePlan:
     """Decide for each host whether to install a timer or a cron job, and what to remove."""
-    options = play.options_for(ScheduleOptions)
     result = SchedulePlan()
     for host in _control_hosts(play):
+        options = play.for_host(host.name).options_for(ScheduleOptions)
         step = ScheduleStep()
         if options.state == "present":
             step, lines = _installation(options, host)

@@ -33,7 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.unlock import UnlockOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import (
     has_outage_holds,
@@ -41,7 +41,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage impo
     moved_in_outage,
 )
 
-PLANNER = Planner()
+PLANNER = Planner(subject=EACH_SWARM)
 #: Seconds to wait for a leader. With one of three managers missing, it took up to 34.
 WAIT = 60
 
@@ -134,8 +134,10 @@ def plan(play: Play) -> UnlockPlan:
     selected = {host: info for host, info in sorted(play.infos.items()) if info.state in ("locked", *LEADERLESS)}
     locked = ", ".join(host for host, info in selected.items() if info.state == "locked")
     lines = [f"Will unlock {locked}"] if locked else []
-    if play.options_for(UnlockOptions).restart_if_stuck:
-        lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(selected)]
+    for swarm in swarms_of(play.infos):
+        play.adopt_settings(swarm.infos, must_agree=False)
+    restartable = {host: info for host, info in selected.items() if _may_restart(play, host)}
+    lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(restartable)]
     steps = {host: info.cluster_id for host, info in selected.items()}
     without_quorum = {swarm.cluster_id for swarm in swarms_of(play.infos) if not swarm.host}
     return UnlockPlan(lines=lines, steps=steps, hold_tasks=[host for host in steps if steps[host] in without_quorum])
@@ -149,9 +151,10 @@ def wait(play: Play) -> LeaderWaitPlan:
     """
     steps: dict[str, int] = {}
     for swarm in _swarm_statuses(play, _host_statuses(play)):
-        seconds = (play.shared.swarm_wait_timeout or WAIT) if swarm.can_have_quorum else 0
-        if seconds or play.options_for(UnlockOptions).restart_if_stuck:
-            steps.update({host: seconds for host, status in swarm.managers.items() if status.state in LEADERLESS})
+        for host, status in swarm.managers.items():
+            patience = play.for_hosts(swarm.managers, actor=host).shared.swarm_wait_timeout or WAIT
+            if status.state in LEADERLESS and (swarm.can_have_quorum or _may_restart(play, host)):
+                steps[host] = patience if swarm.can_have_quorum else 0
     return LeaderWaitPlan(steps=steps)
 
 
@@ -160,7 +163,6 @@ def follow_up(play: Play) -> FollowUpPlan:
     """Select the engines to restart and the managers to check, now that the wait is over."""
     tried = _unlock_statuses(play.outcomes("tried", UnlockResult))
     waited = _unlock_statuses(play.outcomes("waited", UnlockResult))
-    may_restart = play.options_for(UnlockOptions).restart_if_stuck
     before = {swarm.cluster_id: swarm for swarm in swarms_of(play.infos)}
     hold_tasks = []
     release_tasks = []
@@ -176,7 +178,7 @@ def follow_up(play: Play) -> FollowUpPlan:
         has_quorum=any(swarm.has_leader for swarm in swarms),
         hold_tasks=hold_tasks,
         release_tasks=[*hold_tasks, *release_tasks],
-        restart=[host for host, status in waited.items() if status.stuck and may_restart],
+        restart=[host for host, status in waited.items() if status.stuck and _may_restart(play, host)],
         inspect=[host for host, status in {**tried, **waited}.items() if status.state == "manager"],
     )
 
@@ -282,12 +284,18 @@ def _status_after_unlock(outcome: Outcome[UnlockResult]) -> HostStatus:
     )
 
 
+def _may_restart(play: Play, host: str) -> bool:
+    return play.for_host(host).options_for(UnlockOptions).restart_if_stuck
+
+
 def _swarm_statuses(play: Play, statuses: dict[str, HostStatus]) -> list[SwarmStatus]:
     swarms = []
-    left_out = [host for host in play.groups.get(play.shared.swarm_managers_group, ()) if host not in play.hosts]
+    in_play = set(play.hosts)
     for swarm in swarms_of(play.infos):
         hosts = [host for host, info in swarm.infos.items() if info.state not in ("worker", "unreachable")]
         if hosts:
+            group = play.for_hosts(hosts).shared.swarm_managers_group
+            left_out = [host for host in play.groups.get(group, ()) if host not in in_play]
             swarms.append(SwarmStatus(swarm.cluster_id, {host: statuses[host] for host in hosts}, left_out))
     return swarms
 

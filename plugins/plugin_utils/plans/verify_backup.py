@@ -38,6 +38,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics impor
     readiness_metrics,
     verification_metrics,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics_places import ReportWithMetrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
     Severity,
     detail,
@@ -47,10 +48,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import POINT_SOURCE
 
-PLANNER = Planner(settings=["data"])
+PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -117,31 +120,36 @@ class RecordsPlan(Plan):
 
 
 @dataclasses.dataclass(kw_only=True)
-class VerifyReport(Plan):
+class VerifyReport(ReportWithMetrics):
     """The variable `verify_backup_result`."""
 
     stats: VerifyStats | None = None
     good: bool
     level: str
     archives: list[Verification]
-    metrics: list[MetricsFile]
     data: list[CopyVerdict] = dataclasses.field(default_factory=list)
     records: list[VerificationRecord] = dataclasses.field(default_factory=list)  #: to add to the repository
 
 
-@PLANNER.phase(required=["__verify_backup_points", "__verify_backup_listed"])
+@PLANNER.phase(required=["__verify_backup_points", "__verify_backup_listed"], compared=["repository"])
 def plan(play: Play) -> VerifyPlan:
     """Select the archives that each host verifies."""
+    # One host has read the points for all.
+    play.require_agreement(
+        "verify_backup_data", "verify_backup_read_parts", "swarm_data_use_copy", "swarm_recovery_point"
+    )
     points = _point_verification(play)
     if points:
+        play.require_agreement("verify_backup_level", *POINT_SOURCE)
         return _plan_points(play, points)
     steps = {}
     for host in play.hosts:
+        own = play.adopt_settings([host], must_agree=False)
         listing = play.outcomes("listed", ArchiveListing).get(host)
         if listing is None:  # it skipped the listing: an archive is named
-            steps[host] = [play.shared.swarm_archive]
+            steps[host] = [own.shared.swarm_archive]
         else:
-            steps[host] = _select(play.options_for(VerifyBackupOptions), play.shared.swarm_archive_on, host, listing)
+            steps[host] = _select(own.options_for(VerifyBackupOptions), own.shared.swarm_archive_on, host, listing)
     return VerifyPlan(steps=steps)
 
 
@@ -207,7 +215,8 @@ def records(play: Play) -> RecordsPlan:
 )
 def report(play: Play) -> VerifyReport:
     """Report which archives are good, and what each test restore produced."""
-    level = play.options_for(VerifyBackupOptions).level
+    levels = {host: play.for_host(host).options_for(VerifyBackupOptions).level for host in play.hosts}
+    level = min(levels.values(), key=spec_of("verify_backup_level")["choices"].index)  # what all have reached
     results = list(_verifications(play.outcomes("found", BackupInfo)))
     points = _point_verification(play)
     if points:
@@ -222,11 +231,9 @@ def report(play: Play) -> VerifyReport:
         lines += [line, *_notes(result)]
         if not result.good:
             failures.append(line)
-    stats = VerifyStats.of([ArchiveStats.of(result, level) for result in results])
-    metrics = _metrics(results, level, play.now) if play.shared.swarm_metrics_directory else []
-    summary = VerifyReport(
-        lines=lines, failures=failures, stats=stats, good=stats.good, level=level, archives=results, metrics=metrics
-    )
+    stats = VerifyStats.of([ArchiveStats.of(result, levels[result.host]) for result in results])
+    summary = VerifyReport(lines=lines, failures=failures, stats=stats, good=stats.good, level=level, archives=results)
+    _add_metrics(summary, play, levels)
     summary.verdict = [title]
     summary.next_step = CHECK_HEALTH
     if points is None:
@@ -239,6 +246,19 @@ def report(play: Play) -> VerifyReport:
     return summary
 
 
+def _add_metrics(summary: VerifyReport, play: Play, levels: t.Mapping[str, str]) -> None:
+    """Add the metrics of the archives. Hosts with the same directory and level share their files."""
+    groups: dict[tuple[str, str, str], list[Verification]] = {}
+    for result in summary.archives:
+        site = play.for_host(result.host).shared
+        groups.setdefault((site.swarm_metrics_host, site.swarm_metrics_directory, levels[result.host]), []).append(
+            result
+        )
+    for results in groups.values():
+        host = results[0].host
+        summary.add_metrics(play.for_host(host).shared, _metrics(results, levels[host], play.now))
+
+
 def _add_readiness(play: Play, summary: VerifyReport) -> list[Readiness]:
     recorded = play.outcome("recorded", RecordedResults)
     if recorded.value is None:
@@ -249,8 +269,8 @@ def _add_readiness(play: Play, summary: VerifyReport) -> list[Readiness]:
     for readiness in swarms:
         summary.verdict += [f"swarm {readiness.cluster_id}:"] if len(swarms) > 1 else []
         report_readiness(play, readiness, summary, is_required=site.swarm_require_readiness)
-    if site.swarm_metrics_directory and not site.swarm_data_use_copy:
-        summary.metrics += map(readiness_metrics, swarms)
+    if not site.swarm_data_use_copy:
+        summary.add_metrics(site, map(readiness_metrics, swarms))
     return swarms
 
 

@@ -36,6 +36,24 @@ def raw_host_variables(variables: t.Mapping[str, t.Any], host: str) -> dict[str,
     return variables["hostvars"].raw_get(host)
 
 
+def task_variables(task: t.Any, variables: t.Mapping[str, t.Any], host: str) -> dict[str, t.Any]:
+    """Return the variables that a task has on another host of its play, without rendering templates in them."""
+    manager = task.get_variable_manager()
+    # Without the last two arguments, Ansible would match the play's pattern against the inventory for each host.
+    found: dict[str, t.Any] = manager.get_vars(
+        play=task.get_play(), host=manager._inventory.get_host(host), task=task, _hosts=[host], _hosts_all=[host]
+    )
+    of_task = (
+        "ansible_play_batch",
+        "ansible_play_hosts",
+        "ansible_play_hosts_all",
+        "ansible_search_path",
+        "play_hosts",
+    )
+    found.update((name, variables[name]) for name in of_task if name in variables)
+    return found
+
+
 def wrapper_defaults(task: t.Any) -> t.Iterator[tuple[str, t.Mapping[str, t.Any]]]:
     """Yield the name and defaults of each of the user's roles that include the task's role or depend on it, outermost first."""
     for role in task.get_dep_chain() or ():

@@ -9,8 +9,6 @@ import dataclasses
 import typing as t
 
 from ansible.errors import AnsibleError
-from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
@@ -18,12 +16,18 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansib
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 VARIABLE = "swarm_heartbeat_url"
+UNREADABLE = Refused(
+    f"read {VARIABLE}",
+    "its template is invalid or uses an undefined variable, or it cannot be decrypted",
+    "Correct it, or give the vault password",
+)
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class HeartbeatUrls:
-    urls: list[str]
+    urls: dict[str, list[str]]  #: each with the hosts that have it
     are_shared: bool  #: whether the inventory sets them, so that other jobs report to them too
+    is_complete: bool  #: False if the value of a host cannot be read
 
 
 def is_wanted(settings: Settings) -> bool:
@@ -40,18 +44,18 @@ def host_variables(settings: Settings) -> dict[str, t.Mapping[str, t.Any]]:
     return {host: ansible_internals.raw_host_variables(settings.variables, host) for host in hosts}
 
 
-def urls_of(settings: Settings, loader: DataLoader) -> HeartbeatUrls:
-    """The URL that is set for this job, or else those that the inventory gives the hosts of the play. Raises Refused."""
+def urls_of(settings: Settings) -> HeartbeatUrls:
+    """Return the URLs that the hosts of the play have."""
     variables = settings.variables
-    hosts = host_variables(settings)
-    try:
-        inherited = hosts[variables["inventory_hostname"]].get(VARIABLE, "")
-        are_shared = VARIABLE not in settings.extra_vars and variables.get(VARIABLE, "") == inherited
-        values = [settings.get(VARIABLE)]
-        if are_shared:
-            for known in hosts.values():
-                values.append(Templar(loader=loader, variables={**variables, **known}).template(known.get(VARIABLE)))
-        return HeartbeatUrls(sorted({unquoted(value) for value in values} - {""}), are_shared)
-    except AnsibleError:  # its text quotes the value
-        cause = "its template is invalid or uses an undefined variable, or it cannot be decrypted"
-        raise Refused(f"read {VARIABLE}", cause, "Correct it, or give the vault password") from None
+    urls: dict[str, list[str]] = {}
+    are_shared = VARIABLE not in settings.extra_vars
+    is_complete = True
+    for host, inventory in host_variables(settings).items():
+        try:
+            if url := unquoted(settings.for_host(host).get(VARIABLE)):
+                urls.setdefault(url, []).append(host)
+            if host == variables["inventory_hostname"] and variables.get(VARIABLE, "") != inventory.get(VARIABLE, ""):
+                are_shared = False
+        except AnsibleError:  # its text quotes the value
+            is_complete = False
+    return HeartbeatUrls(urls, are_shared, is_complete)

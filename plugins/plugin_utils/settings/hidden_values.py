@@ -21,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansib
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings, is_unanswered
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
-    SHARED_ROLE,
     options_of,
     spec_of,
 )
@@ -119,20 +118,3 @@ def host_variables_of_play(settings: Settings) -> dict[str, t.Any]:
             except AnsibleUndefinedVariable:
                 settings.warn(f"{name} is ignored, because its value uses an undefined variable.")
     return values
-
-
-def warn_of_manager_settings(settings: Settings, hosts: t.Sequence[str]) -> None:
-    """Warn if a host that is no manager plans for these hosts, and lacks settings that the inventory gives the managers."""
-    variables = settings.variables
-    planning_host = variables["inventory_hostname"]
-    managers = [host for host in variables["groups"].get(settings.get("swarm_managers_group"), ()) if host in hosts]
-    if not managers or planning_host in managers:
-        return
-    own = ansible_internals.raw_host_variables(variables, planning_host)
-    theirs = ansible_internals.raw_host_variables(variables, managers[0])
-    options = [name for role in (*settings.roles, SHARED_ROLE) for name in options_of(role)]
-    if unseen := sorted({name for name in options if name in theirs and name not in own}):
-        settings.warn(
-            f"The plan uses the variables of {planning_host}, the first host of the play, which lacks these settings of "
-            f"{managers[0]}: {', '.join(unseen)}. Name the managers first in 'hosts', or set them for all hosts."
-        )

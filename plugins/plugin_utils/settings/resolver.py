@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import copy
 import dataclasses
+import functools
 import os
 import typing as t
 
 from ansible.errors import AnsibleUndefinedVariable
+from ansible.template import Templar
 from ansible.utils.display import Display
 
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
@@ -27,6 +29,13 @@ _S = t.TypeVar("_S", bound="Settings")
 
 #: The variable in which roles/swarm/tasks/enter.yml registers the result of swarm_entry.
 ENTRY = "__swarm_entry"
+#: The key under which a plan's result has the settings that hosts take from a swarm; see swarm_settings.py.
+BORROWED = "borrowed_settings"
+#: The variables that have secrets, or belong with one that does. Their values never become part of a result.
+WITH_SECRETS = frozenset(
+    "swarm_archive_restic swarm_copies swarm_data_copies swarm_data_repository swarm_data_services swarm_escrow_file "
+    "swarm_escrow_program swarm_unlock_keys".split()
+)
 
 _COLLECTION = "quorate.swarm."
 #: Keys have their own parser, and the arguments of a command are passed on unchanged.
@@ -72,6 +81,8 @@ class Settings:
     roles: tuple[str, ...] = ()  #: the running role of this collection, then those that include it
     extra_vars: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)  #: given with -e
     warn: t.Callable[[str], None] = Display().warning  #: Ansible prints each distinct warning once per run
+    task: t.Any = None  #: None in a lookup, which therefore cannot read the variables of another host
+    borrows: bool = True  #: whether the settings apply that a plan has passed on to this host
 
     @classmethod
     def of(cls: type[_S], plugin: t.Any, variables: t.Mapping[str, t.Any], role: str = "") -> _S:
@@ -80,7 +91,13 @@ class Settings:
         roles = [role] if role else [name.removeprefix(_COLLECTION) for name in names if name.startswith(_COLLECTION)]
         if "report" in roles:
             roles.append("health")  # report is configured by the variables of health
-        return cls(variables, plugin._templar.template, tuple(roles), ansible_internals.extra_vars(plugin))
+        return cls(
+            variables,
+            plugin._templar.template,
+            tuple(roles),
+            ansible_internals.extra_vars(plugin),
+            task=getattr(plugin, "_task", None),
+        )
 
     @property
     def aliases(self) -> t.Mapping[str, str]:
@@ -96,6 +113,44 @@ class Settings:
         hosts = self.variables["groups"]["all"]
         return str(hosts[0]) if len(hosts) == 1 else ""
 
+    @property
+    def run(self) -> str:
+        """The ID of this use of the outermost role; empty in a deprecated entry point."""
+        entry = self.variables.get(ENTRY, {})
+        return str(entry["run"]) if entry.get("role") in self.roles else ""
+
+    @functools.cached_property
+    def indirect_inputs(self) -> list[str]:
+        """The variables that can change the value of others."""
+        return [*self.aliases, *_PATH_HOSTS.values(), "swarm_unrelated_variables"]
+
+    @functools.cached_property
+    def borrowed(self) -> dict[str, t.Mapping[str, t.Any]]:
+        """The variables that this run's plans give the host, each with its value or with the host that has it."""
+        loans: dict[str, t.Mapping[str, t.Any]] = {}
+        for name in self.variables if self.borrows and self.roles else ():
+            result = self.variables[name] if name.startswith("__") else None
+            if isinstance(result, dict) and BORROWED in result and result[BORROWED]["run"] == self.run:
+                loans.update(result[BORROWED]["hosts"].get(self.variables["inventory_hostname"], {}))
+        return loans
+
+    def for_host(self: _S, host: str) -> _S:
+        """Return what a host of the play sets itself for this task."""
+        if host == self.variables["inventory_hostname"]:
+            return dataclasses.replace(self, borrows=False)
+        variables = ansible_internals.task_variables(self.task, self.variables, host)
+        templar = functools.cache(lambda: Templar(loader=self.task.get_loader(), variables=variables))
+        return dataclasses.replace(
+            self, variables=variables, template=lambda value: templar().template(value), borrows=False
+        )
+
+    def owner_of(self: _S, *names: str) -> _S:
+        """Return the settings of the host from which this one borrows one of some secret variables, or else its own."""
+        for name in names:
+            if self.task and "host" in self.borrowed.get(name, ()):
+                return self.for_host(self.borrowed[name]["host"])
+        return self
+
     def for_delegate(self: _S, delegate: str | None) -> _S:
         """A delegated task has the variables of its own host, but acts on the engine of another."""
         hosts = self.variables.get("hostvars", {})
@@ -108,19 +163,29 @@ class Settings:
 
     def is_given(self, name: str) -> bool:
         """Whether the variable is defined."""
-        return name in self.variables or name in self._captured or bool(self._declared(name))
+        return name in self.variables or name in self.captured or name in self.borrowed or bool(self._declared(name))
+
+    def is_fixed(self, name: str) -> bool:
+        """Whether an including role has decided the value."""
+        return f"__{name}_fixed" in self.variables
 
     def get(self, name: str, default: t.Any = None) -> t.Any:
         """Return a variable: templated, and with lists and controller paths parsed.
 
         An undefined or empty variable has its documented default, or else the given one. A role that includes another passes its own
         decisions as __NAME_fixed, because an extra variable that is meant for another operation would override NAME.
+        It replaces a default with __NAME_default.
         """
-        fixed = f"__{name}_fixed"
-        if fixed in self.variables:
-            return self._parsed(name, self._read(fixed))
-        documented = copy.copy(spec_of(name).get("default", default))
-        value = self._value(name, documented)
+        if self.is_fixed(name):
+            return self._parsed(name, self._read(f"__{name}_fixed"))
+        if (owner := self.owner_of(name)) is not self:
+            return owner.get(name, default)
+        documented = copy.copy(self.variables.get(f"__{name}_default", spec_of(name).get("default", default)))
+        if "value" in self.borrowed.get(name, ()):
+            value = self.borrowed[name]["value"]
+            value = documented if value is None else value
+        else:
+            value = self._value(name, documented)
         if name in DESTINATION_VARIABLES:
             for warning in destination_warnings(name, value):
                 self.warn(warning)
@@ -148,17 +213,17 @@ class Settings:
         return default if is_unanswered(name, value) else self._parsed(name, value)
 
     @property
-    def _captured(self) -> t.Mapping[str, t.Any]:
+    def captured(self) -> t.Mapping[str, t.Any]:
         """The values that hidden_values.py found when the role began. They are rendered already."""
         entry = self.variables.get(ENTRY, {})
         return dict(entry["settings"]) if entry.get("role") in self.roles else {}
 
     def _read(self, name: str) -> t.Any:
-        if name in self._captured:
+        if name in self.captured:
             default = spec_of(name).get("default", "")
             # Any other value of an option is the user's own, or a decision of the including role.
             if name in HOST_VARIABLES or self.variables.get(name, default) == default:
-                return self._captured[name]
+                return self.captured[name]
         try:
             return self.template(self.variables[name]) if name in self.variables else None
         except AnsibleUndefinedVariable as error:

@@ -28,6 +28,8 @@
     loop_var: __backup_handover
     label: "{{ __backup_handover.host }}"
   delegate_to: "{{ __backup_handover.peer | default(inventory_hostname) }}"
+  vars:
+    __swarm_as_delegate: true
   register: __backup_handed_over
   run_once: true
   ignore_unreachable: true
@@ -36,8 +38,8 @@
 - name: Back up the selected manager
   quorate.swarm.swarm_backup:
     method: "{{ __backup_plan.methods[inventory_hostname] }}"
-    leader: "{{ __backup_plan.leader }}"
-    allow_control_plane_outage: "{{ lookup('quorate.swarm.setting', 'backup_allow_control_plane_outage') }}"
+    leader: "{{ __backup_plan.leaders[inventory_hostname] }}"
+    allow_control_plane_outage: "{{ inventory_hostname in __backup_plan.allows_outage }}"
     keep: "{{ omit if __backup_keep == '' else __backup_keep }}"
     settle_timeout: "{{ omit if __backup_settle_timeout == '' else __backup_settle_timeout }}"
     escrow_cluster_id: "{{ __backup_plan.steps[inventory_hostname] }}"
@@ -66,9 +68,9 @@
     __swarm_copied: "{{ __backup_made.archive }}"
     __swarm_copied_checksum: "{{ __backup_made.checksum | default('') }}"
     __swarm_copied_sheet: "{{ __backup_sheets.steps[inventory_hostname] | default({}) }}"
-    __swarm_copy_plan: "{{ __backup_plan.copies }}"
+    __swarm_copy_plan: "{{ __backup_plan.copies[inventory_hostname] }}"
   when:
-    - __backup_plan.copies | length > 0
+    - inventory_hostname in __backup_plan.copies
     - __backup_made.archive is defined
   run_once: "{{ __backup_plan.copies | default([]) | length == 0 }}" # without copies, one host skips this for all
 
@@ -93,7 +95,7 @@
     name: quorate.swarm.swarm
     tasks_from: metrics
   vars:
-    __swarm_metrics_files: "{{ backup_result.metrics }}"
+    __swarm_metrics_places: "{{ backup_result.metrics_places }}"
   when: backup_result.metrics | length > 0
   run_once: true
 

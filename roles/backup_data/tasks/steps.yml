@@ -9,12 +9,6 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a node that cannot answer is named at the end
 
-- name: Read what each host's variables select
-  quorate.swarm.swarm_plan:
-    operation: backup_data
-    phase: host_settings
-  register: __backup_data_settings
-
 - name: Select the data
   quorate.swarm.swarm_plan:
     operation: backup_data
@@ -49,7 +43,7 @@
 - name: Archive the swarm state
   quorate.swarm.swarm_backup:
     method: hot
-    directory: "{{ __backup_data_plan.directory }}"
+    directory: "{{ __backup_data_plan.directories[inventory_hostname] }}"
     keep: 1
     escrow_cluster_id: "{{ __backup_data_plan.managers[inventory_hostname] }}"
   register: __backup_data_archived
@@ -144,7 +138,7 @@
     name: quorate.swarm.swarm
     tasks_from: metrics
   vars:
-    __swarm_metrics_files: "{{ __backup_data_report.metrics }}"
+    __swarm_metrics_places: "{{ __backup_data_report.metrics_places }}"
   when: __backup_data_report.metrics | length > 0
   run_once: true
 

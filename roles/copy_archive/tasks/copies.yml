@@ -19,7 +19,7 @@
   vars:
     __swarm_copied: "{{ lookup('quorate.swarm.setting', 'copy_archive_archive') }}"
     __swarm_copied_checksum: "{{ lookup('quorate.swarm.setting', 'copy_archive_checksum') }}"
-    __swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
+    __swarm_copy_plan: "{{ __copy_archive_plan.copies[inventory_hostname] }}"
 
 - name: Report the result of each copy
   quorate.swarm.swarm_plan:

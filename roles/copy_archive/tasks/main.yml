@@ -23,7 +23,7 @@
     rolespec_validate: false
   vars:
     __swarm_copied: "{{ __copy_archive_plan.steps[inventory_hostname] }}"
-    __swarm_copy_plan: "{{ __copy_archive_plan.copies }}"
+    __swarm_copy_plan: "{{ __copy_archive_plan.copies[inventory_hostname] }}"
 
 - name: Report the result of each copy
   quorate.swarm.swarm_plan:

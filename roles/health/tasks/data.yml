@@ -9,21 +9,18 @@
   register: __health_volumes
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the other checks report a host that cannot answer
-  when: __health_info is not unreachable
-
-- name: Read what each host's variables select
-  quorate.swarm.swarm_plan:
-    operation: backup_data
-    phase: host_settings
-  register: __health_settings
+  when:
+    - inventory_hostname in __health_repositories.hosts
+    - __health_info is not unreachable
 
 - name: Read the recovery points and their verifications
   quorate.swarm.swarm_recovery_point:
     step: status
-    cluster_ids: "{{ health_result.swarms | map(attribute='cluster_id') | list }}"
+    cluster_ids: "{{ __health_repositories.steps[inventory_hostname] }}"
   register: __health_backups
   ignore_errors: true # noqa ignore-errors -- a failure becomes a finding
-  run_once: true
+  throttle: 1 # several swarms may share a repository and its cache
+  when: inventory_hostname in __health_repositories.steps
 
 - name: Check the backups of the data
   quorate.swarm.swarm_plan:

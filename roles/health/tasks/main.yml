@@ -10,13 +10,20 @@
 
 - name: Repair unreachable managers
   ansible.builtin.include_tasks: remedy.yml
-  when: lookup('quorate.swarm.setting', 'health_remedy') != 'none'
-  run_once: "{{ lookup('quorate.swarm.setting', 'health_remedy') == 'none' }}"
+  when: __health_plan.has_remedy
+  run_once: "{{ not __health_plan.has_remedy | default(false) }}" # skip once, not once per host
+
+- name: Find the swarms that have a data repository
+  quorate.swarm.swarm_plan:
+    operation: health
+    phase: repositories
+  register: __health_repositories
+  run_once: true
 
 - name: Check the data backups
   ansible.builtin.include_tasks: data.yml
-  when: lookup('quorate.swarm.setting', 'swarm_data_repository') | default('', true) != ''
-  run_once: "{{ not lookup('quorate.swarm.setting', 'swarm_data_repository') }}" # skip once, not once per host
+  when: __health_repositories.steps | length > 0
+  run_once: "{{ not __health_repositories.steps | default({}) }}" # likewise
 
 - name: Set health_info and health_archives
   ansible.builtin.set_fact:
@@ -28,7 +35,7 @@
     name: quorate.swarm.swarm
     tasks_from: metrics.yml
   vars:
-    __swarm_metrics_files: "{{ health_result.metrics }}"
+    __swarm_metrics_places: "{{ health_result.metrics_places }}"
   when: health_result.metrics | length > 0
   run_once: true
 

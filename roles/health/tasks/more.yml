@@ -16,10 +16,11 @@
       {{ ['nodes', 'disk', 'addresses', 'start', 'errors', 'ports', 'clock', 'applications', 'overlay']
          + (['tasks'] if lookup('quorate.swarm.setting', 'health_managers_drained') | bool else []) }}
     await_nodes: "{{ __health_plan.awaited }}"
-    settle_timeout: "{{ __health_plan.settle_timeout }}"
+    settle_timeout: "{{ __health_plan.settle_timeouts[inventory_hostname] }}"
   vars:
     __swarm_answer_timeout: >-
-      {{ __health_plan.settle_timeout + lookup('quorate.swarm.setting', 'health_ask_timeout') | int }}
+      {{ __health_plan.settle_timeouts[inventory_hostname] | default(0)
+         + lookup('quorate.swarm.setting', 'health_ask_timeout') | int }}
   register: __health_again
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- a host that cannot answer is reported with its swarm

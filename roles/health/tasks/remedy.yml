@@ -49,6 +49,7 @@
     tasks_from: applications/check.yml
   vars:
     __swarm_operation: health
+    __swarm_is_confirmed: true
     __swarm_first_info: __health_info
   when: __health_remedy.steps | length > 0
 

@@ -84,11 +84,13 @@
 
 - name: Write the history to history_file
   ansible.builtin.copy:
-    content: "{{ __history_report.json_lines }}"
-    dest: "{{ lookup('quorate.swarm.setting', 'history_file') }}"
+    content: "{{ __history_report.files[__history_path] }}"
+    dest: "{{ __history_path }}"
     mode: "0600"
+  loop: "{{ __history_report.files | list }}"
+  loop_control:
+    loop_var: __history_path
   delegate_to: localhost
   vars:
     ansible_become: false
   run_once: true
-  when: lookup('quorate.swarm.setting', 'history_file') | length > 0

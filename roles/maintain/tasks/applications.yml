@@ -6,6 +6,7 @@
     tasks_from: applications/check.yml
   vars:
     __swarm_operation: maintain
+    __swarm_is_confirmed: true
     __swarm_first_info: __health_info
     __swarm_check_phases: [round_applications, round_applications_again]
 

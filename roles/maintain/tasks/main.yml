@@ -5,18 +5,12 @@
 - name: Load the keys of an escrow task file
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
-# A single manager is healthy, but maintaining it is an outage.
-- name: Choose the required fault tolerance
-  ansible.builtin.set_fact:
-    __maintain_fault_tolerance: "{{ lookup('quorate.swarm.setting', 'health_fault_tolerance', default=1) }}"
-  run_once: true
-
 - name: Check the health of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.health
     tasks_from: judge
   vars:
-    __health_fault_tolerance_fixed: "{{ __maintain_fault_tolerance }}"
+    __health_fault_tolerance_default: 1 # a single manager is healthy, but maintaining it is an outage
 
 - name: List the available package upgrades
   quorate.swarm.swarm_info:
@@ -43,7 +37,6 @@
     - name: Check that the notified handlers exist
       quorate.swarm.swarm_handlers:
         tasks_file: "{{ lookup('quorate.swarm.setting', 'maintain_tasks') | realpath }}"
-      run_once: true
 
 - name: Decide which nodes are maintained, and in which order
   quorate.swarm.swarm_plan:
@@ -54,9 +47,9 @@
 - name: Require confirmation for the tasks that are not modules of this collection
   ansible.builtin.fail:
     msg: Nothing was changed. Set maintain_confirmed to true to do it.
-  run_once: true
+  any_errors_fatal: true
   when:
-    - __maintain_plan.nodes | length > 0
+    - inventory_hostname in __maintain_plan.nodes
     - not (lookup('quorate.swarm.setting', 'maintain_confirmed') | bool or ansible_check_mode)
 
 - name: Resume the nodes that an earlier run left in maintenance
@@ -68,13 +61,14 @@
     loop_var: __maintain_round
 
 - name: Back up the swarms before the next node
-  when: __maintain_plan.fresh
+  when: __maintain_plan.fresh | length > 0
   block:
     - name: Back up one manager of each swarm
       ansible.builtin.include_role:
         name: quorate.swarm.backup
         rolespec_validate: false
       vars:
+        __swarm_only_hosts: "{{ __maintain_plan.fresh }}"
         backup_method: hot # every engine is stopped once, and not twice
         __backup_method_fixed: "{{ backup_method or 'hot' }}" # also after an empty survey answer
   rescue:
@@ -169,6 +163,7 @@
     tasks_from: applications/check.yml
   vars:
     __swarm_operation: maintain
+    __swarm_is_confirmed: true
     __swarm_first_info: __health_info
   when: __maintain_plan.nodes | length > 0
 
@@ -185,5 +180,6 @@
     rolespec_validate: false
   vars:
     rebalance_services: ["*"]
-  when: __maintain_report.rebalance
+    __swarm_only_hosts: "{{ __maintain_report.rebalance }}"
+  when: __maintain_report.rebalance | length > 0
   run_once: "{{ not __maintain_report.rebalance | default(false) }}" # skipped once, not for each host

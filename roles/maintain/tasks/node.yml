@@ -68,7 +68,7 @@
         state: ended
         node: "{{ __maintain_node.id }}"
         run: "{{ __maintain_plan.run }}"
-        work: "{{ __maintain_plan.work }}"
+        work: "{{ __maintain_node.work }}"
         engine_version: "{{ __maintain_node.engine }}"
       register: __maintain_ended
       delegate_to: "{{ __maintain_node.back_through }}"

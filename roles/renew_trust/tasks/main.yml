@@ -91,7 +91,9 @@
       ansible.builtin.include_role:
         name: quorate.swarm.backup
         rolespec_validate: false
-      when: __renew_trust_archives.backup
+      vars:
+        __swarm_only_hosts: "{{ __renew_trust_archives.backup }}"
+      when: __renew_trust_archives.backup | length > 0
 
 - name: Check the applications
   ansible.builtin.include_role:
@@ -99,4 +101,11 @@
     tasks_from: applications/after.yml
   vars:
     __swarm_operation: renew_trust
+    __swarm_is_confirmed: "{{ __renew_trust_plan.is_confirmed }}"
     __swarm_first_info: __renew_trust_info
+
+- name: Fail when a swarm was skipped
+  ansible.builtin.fail:
+    msg: "{{ __renew_trust_plan.left_out | join('\n') }}"
+  when: __renew_trust_plan.left_out | length > 0
+  run_once: true

@@ -24,8 +24,8 @@
     inspect: 0
   register: __report_points
   ignore_errors: true # noqa ignore-errors -- health has reported a repository that is invalid
-  run_once: true
-  when: health_result.swarms | selectattr('data') | list | length > 0
+  throttle: 1
+  when: inventory_hostname in __health_repositories.steps
 
 - name: Lay out the page
   quorate.swarm.swarm_plan:
@@ -35,17 +35,19 @@
 
 - name: Write the report
   ansible.builtin.template:
-    src: "page.{{ __report_format }}.j2"
-    dest: "{{ lookup('quorate.swarm.setting', 'report_directory') }}/quorate-swarm.{{ __report_format }}"
+    src: "page.{{ __report_file[1] }}.j2"
+    dest: "{{ __report_placed.directory }}/quorate-swarm.{{ __report_file[1] }}"
     mode: "0644"
-  loop: [html, md]
+  loop: "{{ range(__report_plan.pages | length) | product(['html', 'md']) | map('list') | list }}"
   loop_control:
-    loop_var: __report_format
-  delegate_to: "{{ lookup('quorate.swarm.setting', 'report_host') }}"
+    loop_var: __report_file
+    label: "{{ __report_file[1] }}"
+  delegate_to: "{{ __report_placed.host | default('localhost') }}"
   vars:
+    __report_placed: "{{ __report_plan.pages[__report_file[0]] if __report_file is defined else {} }}"
     # Never escalate on the controller, whatever the inventory says: a job runner is not root, and need not be.
     ansible_become: >-
-      {{ lookup('quorate.swarm.setting', 'report_host') != 'localhost'
-         and hostvars[lookup('quorate.swarm.setting', 'report_host')].ansible_become | default(true) | bool }}
+      {{ __report_placed.host | default('localhost') != 'localhost'
+         and hostvars[__report_placed.host].ansible_become | default(true) | bool }}
   diff: false
   run_once: true

@@ -30,8 +30,8 @@
 - name: Put the current key into the escrow
   quorate.swarm.swarm_unlock_key:
     escrow_cluster_id: "{{ __rotate_unlock_key_plan.steps[__rotate_unlock_key_host] }}"
-    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
-    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeouts.values() | first }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeouts.values() | first }}"
   register: __rotate_unlock_key_before
   loop: "{{ __rotate_unlock_key_plan.steps | list }}"
   loop_control: *each_host
@@ -55,8 +55,8 @@
   quorate.swarm.swarm_unlock_key:
     keep_key_file: true
     escrow_cluster_id: ""
-    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
-    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeouts.values() | first }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeouts.values() | first }}"
   register: __rotate_unlock_key_copied
   loop: "{{ __rotate_unlock_key_change.copies }}"
   loop_control: *each_host
@@ -77,8 +77,8 @@
     autolock: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].autolock }}"
     rotate: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].rotate }}"
     current_fingerprint: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].current_fingerprint }}"
-    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
-    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeouts.values() | first }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeouts.values() | first }}"
   register: __rotate_unlock_key_made
   loop: "{{ __rotate_unlock_key_change.steps | select('in', __rotate_unlock_key_ready.ready) | list }}"
   loop_control: *each_host
@@ -96,8 +96,8 @@
   quorate.swarm.swarm_unlock_key:
     keep_key_file: false
     escrow_cluster_id: "{{ __rotate_unlock_key_change.proofs[__rotate_unlock_key_host] }}"
-    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
-    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeouts.values() | first }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeouts.values() | first }}"
   register: __rotate_unlock_key_proof
   loop: "{{ __rotate_unlock_key_change.proofs | list }}"
   loop_control: *each_host

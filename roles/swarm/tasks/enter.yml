@@ -9,6 +9,7 @@
     __health_diagnosis: *none
     __health_key: *none
     __health_remedy: *none
+    __health_repositories: *none
     __history_other_taken: *none
     __maintain_begun: *none
     __maintain_checked: *none
@@ -18,6 +19,7 @@
     __maintain_prepared: *none
     __maintain_rehearsal: *none
     __maintain_rehearsed: *none
+    __repair_diagnosis: *none
     __repair_of_workers: *none
     __restore_compare: *none
     __restore_plan: *none

@@ -1,9 +1,12 @@
 ---
-# For all operations: writes __swarm_metrics_files, each with its file name and text, where the site wants them.
+# For all operations: writes the files of __swarm_metrics_places (plugin_utils/output/metrics_places.py).
 - name: Write the metrics
   quorate.swarm.swarm_metrics:
-    directory: "{{ lookup('quorate.swarm.setting', 'swarm_metrics_directory') }}"
-    files: "{{ __swarm_metrics_files }}"
-  delegate_to: "{{ lookup('quorate.swarm.setting', 'swarm_metrics_host') }}"
+    directory: "{{ __swarm_metrics_place.directory }}"
+    files: "{{ __swarm_metrics_place.files }}"
+  loop: "{{ __swarm_metrics_places }}"
+  loop_control:
+    loop_var: __swarm_metrics_place
+    label: "{{ __swarm_metrics_place.directory }}"
+  delegate_to: "{{ __swarm_metrics_place.host }}"
   run_once: true
-  when: lookup('quorate.swarm.setting', 'swarm_metrics_directory') | length > 0

@@ -19,8 +19,8 @@
 - name: Put the current key into the escrow
   quorate.swarm.swarm_unlock_key:
     escrow_cluster_id: "{{ __rotate_unlock_key_plan.steps[inventory_hostname] }}"
-    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
-    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeouts[inventory_hostname] }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeouts[inventory_hostname] }}"
   register: __rotate_unlock_key_before
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- judged by the next task
@@ -43,8 +43,8 @@
   quorate.swarm.swarm_unlock_key:
     keep_key_file: true
     escrow_cluster_id: ""
-    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
-    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeouts[inventory_hostname] }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeouts[inventory_hostname] }}"
   register: __rotate_unlock_key_copied
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- judged by the next task
@@ -64,8 +64,8 @@
     autolock: "{{ __rotate_unlock_key_step.autolock }}"
     rotate: "{{ __rotate_unlock_key_step.rotate }}"
     current_fingerprint: "{{ __rotate_unlock_key_step.current_fingerprint }}"
-    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
-    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeouts[inventory_hostname] }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeouts[inventory_hostname] }}"
   register: __rotate_unlock_key_made
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms
@@ -83,8 +83,8 @@
   quorate.swarm.swarm_unlock_key:
     keep_key_file: false
     escrow_cluster_id: "{{ __rotate_unlock_key_change.proofs[inventory_hostname] }}"
-    settle_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
-    wait_timeout: "{{ __rotate_unlock_key_plan.timeout }}"
+    settle_timeout: "{{ __rotate_unlock_key_plan.timeouts[inventory_hostname] }}"
+    wait_timeout: "{{ __rotate_unlock_key_plan.timeouts[inventory_hostname] }}"
   register: __rotate_unlock_key_proof
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- an unverified manager is reported, and needs its old key

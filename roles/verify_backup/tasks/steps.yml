@@ -87,7 +87,7 @@
     name: quorate.swarm.swarm
     tasks_from: metrics
   vars:
-    __swarm_metrics_files: "{{ verify_backup_result.metrics }}"
+    __swarm_metrics_places: "{{ verify_backup_result.metrics_places }}"
   when: verify_backup_result.metrics | length > 0
   run_once: true
 

@@ -36,7 +36,7 @@ def rotation_plan(infos: Infos, *, missing: object = (), addresses: Addresses | 
     away = parse_list(missing)
     everybody = answers_of(infos, addresses)
     managers = {host: info for host, info in everybody.items() if info.state != "worker"}
-    rotations = new_rotations(managers, RotateUnlockKeyOptions(missing_managers=away))
+    rotations = new_rotations(managers, lambda swarm: RotateUnlockKeyOptions(missing_managers=away))
     swarms = [
         {
             "cluster_id": rotation.swarm.cluster_id,

@@ -44,7 +44,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.images 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import play_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup_data import BackupDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
@@ -62,14 +61,13 @@ class NewPoint:
     """
 
     def __init__(self, play: Play, swarm: Swarm, created: str) -> None:
-        self._play = play
+        self._play = play.for_hosts(swarm.infos)
         self._created = created
         self.id = point_id(created)
         self.manager = str(swarm.host)
         self.cluster_id = swarm.cluster_id
-        own, self._conflicts = play_for(play, swarm)
-        self.shared = own.shared
-        self._swarm = SwarmData(own, swarm)
+        self.shared = self._play.shared
+        self._swarm = SwarmData(self._play, swarm)
         self.selection = DataSelection(self._swarm, self.shared)
         self.images = wanted_images(self.selection, Selector.parse(self.shared.swarm_data_images, "swarm_data_images"))
 
@@ -100,7 +98,7 @@ class NewPoint:
         """Whether no setting or label selects anything. `all` is a selection even in a swarm without data."""
         if any(map(self.selection.matches, self.selection.selectors)):
             return False
-        failures = self.selection.failures or self.selection.doubtful_nodes or self.images.failures or self._conflicts
+        failures = self.selection.failures or self.selection.doubtful_nodes or self.images.failures
         may_find_data = self._swarm.host_paths and not self._swarm.has_searched
         has_work = self.selection.optional or any(map(self._has_required_work, self._swarm.facts))
         return not (has_work or failures or may_find_data or self.selection.has_selected_mounts)
@@ -178,7 +176,6 @@ class NewPoint:
             skipped=self.selection.skipped,
             failures=[
                 *archive_failures,
-                *self._conflicts,
                 *self.selection.failures,
                 *self.comparison.failures,
                 *self.images.failures,

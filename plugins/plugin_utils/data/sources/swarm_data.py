@@ -27,7 +27,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_locat
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import MountIndex, Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_settings import reported_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of
@@ -89,7 +88,7 @@ class SwarmData:
         self.nodes = self.workloads.nodes
         self._backup_directory = play.shared.swarm_backup_directory
         self._selected = play.shared.swarm_data_select
-        self._host_settings = reported_settings(play, swarm.infos)
+        self._own_directories = {host: play.for_host(host).shared.swarm_backup_directory for host in swarm.infos}
         self.hosts = {
             key: host for key, host in hosts_of(swarm.infos, self.nodes.values()).items() if key in self.nodes
         }
@@ -285,7 +284,7 @@ class SwarmData:
 
     def archive_directories(self, host: str) -> list[str]:
         """Where backup and backup_data keep the raft archives of a host."""
-        own = self._host_settings[host].backup_directory if host in self._host_settings else self._backup_directory
+        own = self._own_directories.get(host, self._backup_directory)
         return [own, point_directory(self._backup_directory)]
 
     def _item(self, node: Node, data: LocalData, obstacle: str, path: str) -> DataItem:

@@ -87,9 +87,9 @@ def copy_remedy(seen: Observation, hosts: t.Sequence[str]) -> str:
     if len(owners) != 1 or infos[owners[0]].state not in _RUNNING:
         return ""
     copies = [host for host in hosts if host not in owners]
-    unit = seen.play.shared.swarm_engine_service or "docker"
     commands = []
     for host in copies:
+        unit = seen.play.for_host(host).shared.swarm_engine_service or "docker"
         path = infos[host].state_directory.path
         for argv in (["systemctl", "stop", f"{unit}.socket", f"{unit}.service"], ["mv", "-T", path, f"{path}.cloned"]):
             commands.append(ad_hoc_command(host, shlex.join(argv)))

@@ -43,9 +43,9 @@ def check_unattached_containers(context: Context) -> Findings:
 
 
 def check_enabled(seen: Observation) -> Findings:
-    unit = f"{seen.play.shared.swarm_engine_service or 'docker'}.service"
     for host, info in sorted(seen.swarm.infos.items()):
         if info.facts.symptoms and info.facts.symptoms.engine_disabled:
+            unit = f"{seen.play.for_host(host).shared.swarm_engine_service or 'docker'}.service"
             what = f"{unit} is disabled, so the node stays down after a reboot"
             remedy = "Enable it: " + ad_hoc_command(host, f"systemctl enable {unit}")
             yield Finding("engine_disabled", "warning", what, host, remedy=remedy)

@@ -31,7 +31,7 @@
     await_services: "{{ __swarm_applications.steps[__swarm_manager].services }}"
     unstartable_services: "{{ __swarm_applications.steps[__swarm_manager].unstartable }}"
     ended_tasks: "{{ __swarm_applications.steps[__swarm_manager].ended_tasks }}"
-    settle_timeout: "{{ __swarm_applications.seconds }}"
+    settle_timeout: "{{ __swarm_applications.steps[__swarm_manager].seconds }}"
   loop: "{{ __swarm_applications.steps | list }}"
   loop_control:
     loop_var: __swarm_manager

@@ -6,10 +6,12 @@
 #   __swarm_check_phases  optional: the planner's phases before and after the wait
 #   __swarm_started_services  optional: IDs of services with new tasks. The first inspection waits for their probation,
 #                       which saves the second one
+#   __swarm_is_confirmed  optional: true if the run is confirmed for any of its swarms
 - name: Check the applications after a change
   when:
     - not ansible_check_mode
-    - lookup('quorate.swarm.setting', __swarm_operation ~ '_confirmed', default=true) | bool
+    - __swarm_is_confirmed | default(false)
+      or lookup('quorate.swarm.setting', __swarm_operation ~ '_confirmed', default=true) | bool
   block:
     - name: Inspect the applications
       ansible.builtin.import_tasks: applications/look.yml

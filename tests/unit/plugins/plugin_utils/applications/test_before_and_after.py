@@ -198,7 +198,7 @@ def test_a_drain_excuses_only_what_may_have_nowhere_to_go(
 ) -> None:
     before = swarm()
     before["n0"]["workloads"]["services"][1]["Spec"]["TaskTemplate"]["Placement"]["Constraints"] = constraints
-    expected = expectations.after_drain(play_of(before, before), ["id-n1"], allow_stranded=allow_stranded)
+    expected = expectations.after_drain(play_of(before, before), ["id-n1"], allow_stranded=lambda play: allow_stranded)
     assert (expected.swarms, list(expected.excused_services)) == (["red"], excused)
 
 

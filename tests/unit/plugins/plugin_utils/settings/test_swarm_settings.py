@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.host_settings import SettingsReader
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import options_of, spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import PER_HOST, PlaySettings
+
+GROUPS = {"swarm_managers": ["m1", "m2"], "all": ["w1", "m1", "m2"]}
+RECIPIENT = "age1" + "q" * 58
+PLAIN = {"host": "localhost", "directory": "/mnt/nas"}
+
+
+def play_of(warnings=None, template=lambda value: value, **by_host):
+    """A play with a worker and two managers, which have these variables."""
+    hosts = {
+        host: Settings({"inventory_hostname": host, "groups": GROUPS, **by_host.get(host, {})}, template)
+        for host in GROUPS["all"]
+    }
+    reader = SettingsReader(
+        hosts["w1"], {**options_of("swarm", "main", "copy", "data"), **options_of("backup", "main")}
+    )
+    read = {host: reader.read(own, by_host.get(host, {})) for host, own in hosts.items()}
+    settings = PlaySettings("backup", read, pytest.fail if warnings is None else warnings.append)
+    return Play(list(hosts), GROUPS, {}, {}, {}, settings=settings)
+
+
+def test_a_worker_follows_the_managers():
+    managers = {"swarm_zone_label": "rack"}
+    play = play_of(m1=managers, m2=managers)
+    assert play.adopt_settings(play.hosts, must_agree=True).shared.swarm_zone_label == "rack"
+    assert play.settings.borrowed == {"w1": {"swarm_zone_label": {"value": "rack"}}}
+
+
+def test_a_worker_that_states_the_default_disagrees():
+    managers = {"swarm_allow_empty_volumes": True}
+    play = play_of(m1=managers, m2=managers, w1={"swarm_allow_empty_volumes": False})
+    with pytest.raises(Refused, match="swarm_allow_empty_volumes differs between m1 and w1"):
+        play.adopt_settings(play.hosts, must_agree=True)
+
+
+def test_other_spellings_of_a_value_agree():
+    play = play_of(
+        m1={"swarm_require_readiness": "yes", "swarm_data_select": "a,b"},
+        m2={"swarm_require_readiness": True, "swarm_data_select": ["a", "b"]},
+    )
+    assert play.adopt_settings(play.hosts, must_agree=True).shared.swarm_data_select == ["a", "b"]
+
+
+def test_hosts_keep_their_own_directories():
+    play = play_of(m1={"swarm_backup_directory": "/one"}, m2={"swarm_backup_directory": "/two"})
+    play.adopt_settings(play.hosts, must_agree=True)
+    assert play.for_host("m2").shared.swarm_backup_directory == "/two"
+    assert not play.settings.borrowed
+
+
+def test_a_backup_takes_what_any_host_selects():
+    warnings = []
+    play = play_of(
+        warnings,
+        m1={"swarm_data_select": ["db"], "swarm_data_exclude": ["a", "b"]},
+        w1={"swarm_data_select": ["wiki"], "swarm_data_exclude": ["b"]},
+    )
+    site = play.adopt_settings(play.hosts, must_agree=False).shared
+    assert (site.swarm_data_select, site.swarm_data_exclude) == (["db", "wiki"], ["b"])
+    assert warnings[1].startswith("swarm_data_select differs between m1 and m2, w1")
+
+
+@pytest.mark.parametrize(
+    ("other", "recipients"),
+    [
+        ([{**PLAIN, "recipients": [RECIPIENT]}], [RECIPIENT]),
+        ([{**PLAIN, "directory": "/mnt/other", "recipients": [RECIPIENT]}], [RECIPIENT]),
+        ([PLAIN, {**PLAIN, "directory": "/mnt/other", "recipients": [RECIPIENT]}], []),
+        ([], []),
+    ],
+)
+def test_a_copy_is_encrypted_if_another_manager_wants_that(other, recipients):
+    play = play_of(m1={"swarm_copies": [PLAIN]}, m2={"swarm_copies": other})
+    (copy,) = copy_plan(play.for_hosts(play.hosts, actor="m1"))
+    assert copy.recipients == recipients
+
+
+def test_a_password_is_neither_lent_nor_named():
+    warnings = []
+    play = play_of(warnings, m2={"swarm_copies": [{"repository": "/srv/r", "password": "hunter2"}]})
+    play.adopt_settings(play.hosts, must_agree=False)
+    assert play.settings.borrowed["m1"] == {"swarm_copies": {"host": "m2"}}
+    assert warnings and "hunter2" not in json.dumps([warnings, play.settings.borrowed])
+
+
+def test_an_invalid_value_is_refused_also_if_the_first_manager_has_none():
+    play = play_of(m2={"swarm_require_readiness": "perhaps"})
+    with pytest.raises(Refused, match="m2: .*swarm_require_readiness"):
+        play.adopt_settings(play.hosts, must_agree=False)
+
+
+def test_a_template_is_rendered_once_for_the_hosts_that_give_it_the_same_input():
+    rendered = []
+    label = {"swarm_zone_label": "{{ label }}", "label": "{{ lookup('pipe', source) }}", "source": "one"}
+    play_of(template=lambda value: rendered.append(value) or value, m1=label, m2=label, w1={**label, "source": "two"})
+    assert rendered == ["{{ label }}"] * 2
+
+
+def test_the_settings_of_single_hosts_exist():
+    assert [name for name in PER_HOST if not spec_of(name)] == []

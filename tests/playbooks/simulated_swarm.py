@@ -99,7 +99,6 @@ class World:
         """Add a healthy swarm of new hosts, whose managers are locked by a restart where it has an unlock key."""
         self.swarms[cluster] = {
             "key": key,
-            "former_key": "",
             "index": 1,
             "leader": "",
             "nodes": {},

@@ -84,7 +84,7 @@ def swarm_unlock_key(call: Call) -> Json:
         for node, is_up in world.members(call.host["cluster"]).items():
             if not is_up and world.host_of(node):
                 world.hosts[world.host_of(node)].setdefault("seal", before)
-        swarm.update(key=after, former_key=before, index=swarm["index"] + 1)
+        swarm.update(key=after, index=swarm["index"] + 1)
     key = swarm["key"]
     if options["keep_key_file"] is False and (not key or key in options["unlock_keys"]):
         call.host.pop("copy", None)
@@ -95,7 +95,7 @@ def swarm_unlock_key(call: Call) -> Json:
         autolock=bool(key),
         unlock_key_fingerprint=current,
         previous_fingerprint=fingerprint(before),
-        unlock_key=(key or swarm["former_key"]) if options["return_key"] else None,
+        unlock_key=(key or before) if options["return_key"] else None,
         key_file=KeyFile(sealed=bool(key), kek_version=0, opened_by=[current] if current else [], proven=True),
         cluster_id=call.host["cluster"],
         node_id=call.host["node"],

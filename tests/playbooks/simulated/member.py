@@ -55,7 +55,6 @@ def swarm_member(call: Call) -> Json:
             key = new_key(call.name) if options["autolock"] else ""
             world.swarms[cluster] = {
                 "key": key,
-                "former_key": "",
                 "index": 1,
                 "leader": "",
                 "nodes": {},

@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import check_keywords
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import check_ignored_errors, check_keywords
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import (
     host_variables_of_play,
@@ -37,7 +37,10 @@ class ActionModule(ActionBase):
             if not settings.roles:
                 raise Refused("check the role", "this task is not part of a role of quorate.swarm", "Remove the task")
             entry = task_vars.get(ENTRY, {}) if is_nested else self._enter(settings)
-            _validate(CompatSettings.of(self, {**task_vars, ENTRY: entry}))
+            entered = CompatSettings.of(self, {**task_vars, ENTRY: entry})
+            _validate(entered)
+            if not is_nested and ansible_internals.inherits_ignore_errors(self):
+                check_ignored_errors(entered)
         except SwarmError as error:
             return {**result, **failure(error)}
         return {**result, **entry, "changed": False}

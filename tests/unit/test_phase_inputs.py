@@ -52,6 +52,7 @@ def test_an_optional_input_is_registered_on_some_path_to_its_phase() -> None:
 def test_no_optional_input_is_left_over_from_an_earlier_role() -> None:
     reset = yaml.safe_load((ROLES / "swarm/tasks/enter.yml").read_text())[0]["ansible.builtin.set_fact"]
     optional = {name for call in calls() for name in find_phase(call.operation, call.phase).optional}
+    optional.add("__repair_diagnosis")  # the subject of repair reads it in the phase before its task too
     of_the_user = {"ansible_failed_result", "ansible_failed_task", "backup_result"}
     assert {name for name, value in reset.items() if value == NO_ANSWER} == optional - of_the_user
 

@@ -97,7 +97,7 @@ def test_named_hosts_are_taken_in_their_swarms_only() -> None:
 def test_a_leader_that_is_named_steps_down_first(check: bool, leader: str) -> None:
     """In check mode the leadership is not handed over, so the module has to accept a leader."""
     answer = backup.plan(play_of(fleet(), hosts=["m1"], check=check))
-    assert (answer.steps, answer.leader) == ({"m1": "blue"}, leader)
+    assert (answer.steps, answer.leaders["m1"]) == ({"m1": "blue"}, leader)
     assert [entry.peer for entry in answer.handovers] == ["m2"]
     assert backup.plan(play_of(fleet())).handovers == []
 
@@ -293,7 +293,7 @@ def test_refuse_never_stops_the_leader():
 @pytest.mark.parametrize("infos", [fleet(), {"m1": fleet()["m1"]}])
 def test_stop_needs_no_handover(infos):
     answer = backup.plan(play_of(infos, hosts=["m1"], leader="stop"))
-    assert (answer.steps, answer.leader, answer.handovers) == ({"m1": "blue"}, "stop", [])
+    assert (answer.steps, answer.leaders["m1"], answer.handovers) == ({"m1": "blue"}, "stop", [])
 
 
 # Published ports

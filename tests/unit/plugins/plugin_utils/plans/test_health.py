@@ -607,7 +607,8 @@ def test_what_counts_is_the_last_answer_of_those_that_are_asked_again() -> None:
     assert named(judge(infos, task_results=later)) == []
     assert health.plan(played(healthy())).result_fields() == {
         "pause": 0,
-        "settle_timeout": 0,
+        "settle_timeouts": {},
+        "has_remedy": False,
         "again": [],
         "awaited": [],
         "archives": ["m1", "m2", "m3"],
@@ -996,7 +997,7 @@ def test_the_limits_for_the_root_ca_and_the_snapshot_are_options():
 def test_the_settle_timeout_limits_the_second_look(seconds, waits):
     infos = everywhere(lambda nodes: nodes["w1"].update(state="unknown"))
     facts = health.plan(played(infos, settle_timeout=seconds)).result_fields()
-    assert (facts.get("pause"), facts.get("settle_timeout")) == waits
+    assert (facts.get("pause"), facts["settle_timeouts"].get("m1", 0)) == waits
     assert bool(facts["again"]) is bool(seconds)
 
 

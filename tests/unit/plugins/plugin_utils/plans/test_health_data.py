@@ -34,12 +34,17 @@ def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), 
         info["data"] = {"services": [described], "volumes": [{"name": "data"}, *volumes] if host == "m1" else []}
     status = status or encode(BackupStatus({"blue": SwarmBackups(list(points), list(verified))}))
     task_results = {
-        "result": {"m1": {"swarms": [{**HEALTHY, "findings": list(earlier)}], "metrics": [{"file": "earlier"}]}},
+        "result": {"m1": {"swarms": [{**HEALTHY, "findings": list(earlier)}]}},
+        "repositories": {"m1": {"steps": {"m1": ["blue"]}}},
         "volumes": infos,
         "backups": {"m1": status},
     }
     now = moment("2026-01-31T02:00:05Z") + hours * 3600
-    return health.judge_data(dataclasses.replace(play(infos, task_results=task_results, **options), now=now))
+    return health.judge_data(
+        dataclasses.replace(
+            play(infos, task_results=task_results, swarm_metrics_directory="/metrics", **options), now=now
+        )
+    )
 
 
 def findings(result):
@@ -51,7 +56,7 @@ def verification(result, node="id-m1", time="2026-01-31T02:30:00Z"):
 
 
 def page_rows(result):
-    page = report.plan(play({"m1": {}}, task_results={"health_result": {"m1": encode(result)}})).page
+    page = report.plan(play({"m1": {}}, task_results={"health_result": {"m1": encode(result)}})).pages[0].page
     (section,) = (each for each in page.cards[0].sections if each.title == "Application data")
     return [[cell.text for cell in row] for row in section.tables[0].rows]
 

@@ -142,7 +142,7 @@ def test_nothing_is_due() -> None:
     for entry in found["nodes"]:
         entry["labels"] = {"quorate.swarm.maintained": "2027-01-14T08:00:00Z 48 patch.yml"}
     answer = maintain.plan(play(found))
-    assert (answer.lines, answer.intent, answer.fresh) == (["swarm blue: no node is due"], "", False)
+    assert (answer.lines, answer.intent, answer.fresh) == (["swarm blue: no node is due"], "", [])
 
 
 def finding(name: str, severity: str = "error") -> dict[str, str]:
@@ -423,7 +423,7 @@ def test_nodes_of_lost_hosts_are_put_back_by_one_manager() -> None:
 def test_services_are_spread_anew_when_all_nodes_are_done(wanted: bool) -> None:
     names = ("m1", "m2", "m3", "w1", "w2")
     done = later(three(), {"rebalance": wanted}, begun=dict.fromkeys(names, GOOD), ended=dict.fromkeys(names, GOOD))
-    assert maintain.report(done).result_fields() == {"rebalance": wanted}
+    assert maintain.report(done).result_fields() == {"rebalance": ["m1", "m2", "m3", "w1", "w2"] if wanted else []}
 
 
 def test_check_mode_reports_no_node_as_maintained() -> None:
@@ -444,7 +444,7 @@ def test_the_report_says_how_each_node_is() -> None:
     }
     answer = maintain.report(later(found, **task_results))
     assert answer.lines == ["m2 was maintained in 48 s; no task of db ran for 4.5 s", "not started: w1, w2"]
-    assert answer.result_fields() == {"rebalance": False}
+    assert answer.result_fields() == {"rebalance": []}
     assert answer.failures == [
         "m3 is out of service: the kernel panics. Repair it and run again to resume with this node.",
         "m1 is in service as before: the disk is full.",

@@ -50,7 +50,7 @@ def moved(**changes: Any) -> dict[str, Any]:
     ],
 )
 def test_what_was_done_is_told(services: list[dict[str, Any]], words: str) -> None:
-    answer = rebalance.report(play(fleet(), task_results={"outcome": {"m1": {"services": services}}}))
+    answer = rebalance.report(play(fleet(), **CHOICE, task_results={"outcome": {"m1": {"services": services}}}))
     assert (answer.lines, answer.failures) == ([f"swarm blue on m1: {words}"], [])
 
 
@@ -68,6 +68,6 @@ def test_what_was_done_is_told(services: list[dict[str, Any]], words: str) -> No
 )
 def test_what_went_wrong_is_told(outcome: dict[str, Any] | None, words: str) -> None:
     outcomes = {"r1": {"services": []}, **({"m1": outcome} if outcome else {})}
-    answer = rebalance.report(play(fleet(r1=RED), task_results={"outcome": outcomes}))
+    answer = rebalance.report(play(fleet(r1=RED), **CHOICE, task_results={"outcome": outcomes}))
     assert answer.failures == [f"swarm blue on m1: FAILED: {words}"]
     assert answer.lines == [*answer.failures, "swarm red on r1: none of its services was chosen"]

@@ -44,7 +44,7 @@ def asked(infos: dict[str, Any], *, days: float = 30, **options: Any) -> Play:
 def test_an_old_swarm_is_renewed_after_a_yes() -> None:
     answer = renew_trust.plan(asked(looked()))
     assert answer.steps == {"m1": "blue"}
-    assert answer.result_fields() == {"unlock_keys": {"blue": ""}, "former": dict.fromkeys(HOSTS, "old")}
+    assert (answer.unlock_keys, answer.former, answer.left_out) == ({"blue": ""}, dict.fromkeys(HOSTS, "old"), [])
     assert "Swarm blue (m1, m2, m3, w1) will get a new root CA" in answer.intent
     assert "old join tokens will be rejected" in answer.intent
 
@@ -160,6 +160,6 @@ def test_archives_with_the_keys_from_before(found: list[Any], confirmed: bool, o
     now = looked("new")
     task_results = {"now": now, "listed": {"m1": {"archives": []}, "m2": {"archives": found}, "m3": {"failed": True}}}
     answer = renew_trust.archives(dataclasses.replace(asked(now, confirmed=confirmed), task_results=task_results))
-    assert answer.backup is backup
+    assert answer.backup == (list(HOSTS) if backup else [])
     assert "".join(answer.lines).endswith(older)
     assert len(answer.lines) == bool(older)

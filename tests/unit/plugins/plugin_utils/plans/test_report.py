@@ -91,7 +91,7 @@ def page(*members: dict[str, Any], others: list[Any] | None = None, name: str = 
         fleet(), task_results={"health_result": {"m1": result}, "history": {"m1": {"events": EVENTS}}}, **options
     )
     answer = module.plan(dataclasses.replace(given, now=NOW))
-    found: dict[str, Any] = encode(answer.page)
+    found: dict[str, Any] = encode(answer.pages[0].page)
     return found
 
 
@@ -235,7 +235,7 @@ def rendered(kind: str, found: dict[str, Any]) -> str:
     templates = Path(__file__).parents[5] / "roles" / "report" / "templates"
     loader = jinja2.FileSystemLoader(str(templates))
     environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined, loader=loader)
-    text: str = environment.get_template(f"page.{kind}.j2").render(__report_plan={"page": found})
+    text: str = environment.get_template(f"page.{kind}.j2").render(__report_placed={"page": found})
     return text
 
 

@@ -10,6 +10,7 @@ import enum
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import with_their_swarms
 
 Decide = t.TypeVar("Decide", bound=t.Callable[[Play], Plan])
 
@@ -29,6 +30,13 @@ class Subject:
 
     hosts: t.Callable[[Play], t.Iterable[str]]  #: finds none, or raises SwarmError, while the swarm is unknown
     inputs: t.Sequence[str] = ()  #: the registered results that this reads
+
+    @classmethod
+    def of_managers(cls, info: str) -> Subject:
+        """Return the swarm of the play's managers, by a result of swarm_info. The workers' group may serve several swarms."""
+        return cls(
+            lambda play: with_their_swarms(play.infos, play.members("swarm_managers_group") or play.hosts), [info]
+        )
 
 
 #: The subject of an operation that accepts only one swarm in its play.

@@ -10,11 +10,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bring_back import BringBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
 
-PLANNER = Planner()
+PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
 
 
 @PLANNER.phase(required=["__swarm_info"])

@@ -41,11 +41,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_data import MoveDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, NextStep, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 
-PLANNER = Planner()
+PLANNER = Planner(subject=Subject.of_managers("__move_data_info"))
 #: SwarmData reads the settings of each host if a role has collected them, which this one does not.
 _HOST_SETTINGS = ("__move_data_settings",)
 _SCOPE = ["__move_data_info", "__swarm_move_request"]

@@ -25,7 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.recover_quorum import RecoverQuorumOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     LEADERLESS,
     Swarm,
@@ -54,7 +54,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_repo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, recovery_verdict
 
-PLANNER = Planner()
+PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
 #: Seconds in which a running election usually ends.
 _ELECTION = 10
 _ONLY_STARTED = "Nothing was changed, apart from starting or unlocking engines"

@@ -32,12 +32,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.replay import ReplayOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
-PLANNER = Planner(settings=["data"])
+PLANNER = Planner(settings=["data"], subject=Subject.of_managers("__swarm_info"))
 _ATTEMPTED = "replay an archive"
 _STUCK = (
     "Provide what the service needs (for a missing node, see replay_nodes) and run again, or list it in replay_except."

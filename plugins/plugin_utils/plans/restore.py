@@ -59,7 +59,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of, with_their_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, parking, replacements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
@@ -102,15 +102,18 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_opti
 
 
 def _subject(play: Play) -> list[str]:
-    """Return all hosts but those of other swarms that have a quorum. None before the hosts are inspected."""
+    """Return the managers, and the workers that are in their swarm or in none. Other running swarms do not count."""
     if all(info.is_silent for info in play.infos.values()):
         return []
     target = _select_host(play, None)
-    others = {
-        host for swarm in swarms_of(play.infos) if swarm.host and target not in swarm.infos for host in swarm.infos
-    }
-    hosts = [host for host in play.hosts if host not in others]
-    return list(play.hosts) if set(hosts).isdisjoint(play.members("swarm_managers_group")) else hosts
+    managers = set(play.members("swarm_managers_group"))
+    others: set[str] = set()
+    for swarm in swarms_of(play.infos):
+        if target not in swarm.infos and (swarm.host or managers.isdisjoint(swarm.infos)):
+            others.update(swarm.infos)
+    if managers <= others:  # the restored swarm runs already
+        return with_their_swarms(play.infos, managers or play.hosts)
+    return [host for host in play.hosts if host not in others]
 
 
 PLANNER = Planner(settings=["data"], subject=Subject(_subject, ["__restore_info"]))

@@ -75,11 +75,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_data import RestoreDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 
-PLANNER = Planner(settings=["data"])
+PLANNER = Planner(settings=["data"], subject=Subject.of_managers("__restore_data_info"))
 #: SwarmData reads the settings of each host if a role has collected them, which this one does not.
 _HOST_SETTINGS = ("__restore_data_settings",)
 _FINISH_OR_UNDO = "The services stay stopped until you run the same command again, or undo the restore as shown above."

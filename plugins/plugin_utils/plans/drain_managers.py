@@ -40,12 +40,13 @@ class DrainManagersPlan(Plan):
     #: For the API host of each swarm, the managers that it drains, in order.
     steps: dict[str, list[NodeRef]] = dataclasses.field(default_factory=dict)
     shared: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the shared volumes, by node ID
+    left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each swarm that cannot be drained
 
 
 @PLANNER.phase(required=["__drain_managers_info"])
 def plan(play: Play) -> DrainManagersPlan:
     """Select the managers to drain, and check that no task would leave its data behind."""
-    result = DrainManagersPlan()
+    result = DrainManagersPlan(left_out=_left_out(play))
     infos = {info.node_id: info for info in play.infos.values()}
     for swarm, targets in _selected(play):
         own = play.adopt_settings(swarm.infos, must_agree=True)
@@ -108,6 +109,24 @@ def _selected(play: Play) -> list[tuple[swarms.Swarm, list[Node]]]:
         names = ", ".join(sorted(unmatched))
         raise Refused(_ATTEMPTED, f"no swarm of this play has a manager {names}", "Nothing was changed")
     return result
+
+
+def _left_out(play: Play) -> list[str]:
+    """Name the swarms without a quorum, and the managers of unknown swarms, unless the user has named other nodes."""
+    found = swarms.swarms_of(play.infos)
+    reasons = []
+    for swarm in found:
+        if not swarm.host and any(_is_drained_by_default(play, host) for host in swarm.infos):
+            reasons.append(f"swarm {swarm.cluster_id} was not drained: {swarm.problem}")
+    for host, problem in swarms.strays(play.infos, found).items():
+        if problem and _is_drained_by_default(play, host):
+            reasons.append(f"{host} was not drained: {problem}")
+    return [f"{reason}. Run quorate.swarm.health for the remedy." for reason in reasons]
+
+
+def _is_drained_by_default(play: Play, host: str) -> bool:
+    own = play.for_host(host)
+    return host in own.members("swarm_managers_group") and not own.options_for(DrainManagersOptions).nodes
 
 
 def _aliases(node: Node, hosts: t.Mapping[str, str]) -> set[str]:

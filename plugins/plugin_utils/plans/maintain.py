@@ -55,7 +55,8 @@ PLANNER = Planner(subject=EACH_SWARM)
 @PLANNER.phase(required=["health_result", "__health_info", "__maintain_packages"])
 def plan(play: Play) -> MaintainPlan:
     """Decide which nodes are maintained, and in which order."""
-    swarms = play.required("health_result", HealthResult).swarms
+    health = play.required("health_result", HealthResult)
+    swarms = health.swarms
     if not swarms:
         raise Refused("maintain nodes", "no swarm was found: no host of this play is a manager", "Check the inventory")
     decided = MaintainPlan(run=moment_text(play.now), turns={turn: {} for turn in TURNS})
@@ -73,6 +74,9 @@ def plan(play: Play) -> MaintainPlan:
         SwarmScheduler(play, swarm, decided).schedule()
         if any(host in decided.turns[turn] for turn in NEW_TURNS for host in hosts):
             decided.fresh += hosts
+    for stray in health.others:
+        if stray.problem and stray.host in play.for_host(stray.host).members("swarm_managers_group"):
+            decided.left_out.append(f"{stray.host} is skipped: {stray.problem}")
     decided.lines += [failed(reason) for reason in decided.left_out]
     if decided.nodes:
         decided.intent = f"{len(decided.nodes)} node(s) will be maintained, in each swarm one after the other."

@@ -28,8 +28,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.diagnosing im
 
 
 def all_diagnoses(outcomes: t.Mapping[str, Outcome[RepairResult]]) -> Diagnoses:
-    """The diagnoses of the hosts of all swarms. Raises Refused if one has failed."""
-    failed = [f"{host}: {outcome.cause}" for host, outcome in outcomes.items() if outcome.failed]
+    """The diagnoses of the hosts of all swarms. Raises Refused if one has failed, or its answer was lost."""
+    failed = [f"{host}: {outcome.cause}" for host, outcome in outcomes.items() if outcome.cause]
     if failed:
         raise Refused("diagnose every host", ". ".join(failed), UNCHANGED)
     return diagnoses_in(outcomes)

@@ -34,3 +34,9 @@
   vars:
     __swarm_operation: drain_managers
     __swarm_first_info: __drain_managers_info
+
+- name: Fail when any swarm was not drained
+  ansible.builtin.fail:
+    msg: "{{ __drain_managers_plan.left_out | join('\n') }}"
+  when: __drain_managers_plan.left_out | length > 0
+  run_once: true

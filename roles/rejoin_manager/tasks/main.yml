@@ -70,7 +70,7 @@
         __swarm_through: "{{ __rejoin_manager_plan.through }}"
       when:
         - inventory_hostname == __rejoin_manager_host
-        - __rejoin_manager_demoted is not failed
+        - __rejoin_manager_demoted is success and __rejoin_manager_demoted is reachable
 
     - name: Verify the rejoin
       ansible.builtin.include_role:

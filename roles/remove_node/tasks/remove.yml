@@ -68,7 +68,7 @@
       ignore_errors: true # noqa ignore-errors -- the planner handles failures
       when:
         - inventory_hostname == __remove_node_plan.host
-        - __remove_node_demoted is not failed
+        - __remove_node_demoted is success and __remove_node_demoted is reachable
 
     - name: Delete the node from the node list
       ansible.builtin.include_role:

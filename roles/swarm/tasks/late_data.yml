@@ -60,7 +60,7 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when:
     - inventory_hostname in __swarm_late_plan.steps
-    - __swarm_late_stopped is success
+    - __swarm_late_stopped is success and __swarm_late_stopped is reachable
 
 - name: Start them on the nodes with their data
   quorate.swarm.swarm_data_services:
@@ -73,7 +73,7 @@
   ignore_errors: true # noqa ignore-errors -- likewise
   when:
     - __swarm_late_plan.services | length > 0
-    - __swarm_late_stopped is success
+    - __swarm_late_stopped is success and __swarm_late_stopped is reachable
     - >-
       __swarm_late_plan.steps | map('extract', hostvars, '__swarm_late_moved')
       | rejectattr('data', 'defined') | list == []

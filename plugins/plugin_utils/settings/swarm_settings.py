@@ -35,7 +35,7 @@ POINT_SOURCE = (
     "swarm_recovery_point",
 )
 #: If hosts disagree, a backup takes the data that any of them selects ...
-_SELECTING = frozenset("swarm_data_bind_mounts swarm_data_images swarm_data_select".split())
+_SELECTING = frozenset("swarm_data_images swarm_data_select".split())
 #: ... and leaves out only what is in all of these lists.
 _EXCLUDING = frozenset("backup_data_give_up swarm_data_exclude swarm_disposable_volumes swarm_shared_volumes".split())
 

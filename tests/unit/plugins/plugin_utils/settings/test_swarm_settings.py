@@ -114,3 +114,8 @@ def test_a_template_is_rendered_once_for_the_hosts_that_give_it_the_same_input()
 
 def test_the_settings_of_single_hosts_exist():
     assert [name for name in PER_HOST if not spec_of(name)] == []
+
+
+def test_a_backup_takes_bind_mounts_if_any_host_selects_them():
+    play = play_of([], m1={"swarm_data_bind_mounts": False}, w1={"swarm_data_bind_mounts": True})
+    assert play.adopt_settings(play.hosts, must_agree=False).shared.swarm_data_bind_mounts is True

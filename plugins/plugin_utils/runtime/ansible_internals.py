@@ -129,7 +129,8 @@ def has_rescue(task: t.Any) -> bool:
 
 def inherits_ignore_errors(plugin: t.Any) -> bool:
     """Whether the task would ignore errors if it did not set that keyword itself."""
-    return bool(boolean(plugin._templar.template(plugin._task._parent.ignore_errors or False), strict=False))
+    inherited = plugin._task._parent._get_parent_attribute("ignore_errors")  # a sentinel if nothing sets it
+    return isinstance(inherited, (str, int)) and bool(boolean(plugin._templar.template(inherited), strict=False))
 
 
 def play_handlers(task: t.Any) -> list[t.Any]:

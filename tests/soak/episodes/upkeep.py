@@ -14,7 +14,7 @@ from soak.episodes.operator import (
 )
 from soak.episodes.registry import episode
 from soak.problems import LEFT, copies_in_place
-from soak.services import ON_MANAGER
+from soak.services import GLOBAL, ON_MANAGER
 from soak.session import DEPLOYMENT, KILLED, OVERLAP, Request, Session
 from soak.world import within
 
@@ -77,7 +77,10 @@ def drain_manager(session: Session) -> None:
     state = world.observe()
     tied = [each for each in world.services.values() if each.replicas]
     needed = {host for host in world.managers for each in tied if copies_in_place(state, each, host)}
-    if any(ON_MANAGER in each.rules for each in tied) and len(world.managers) == 1:
+    if (
+        any(ON_MANAGER in each.rules for each in world.services.values() if each.replicas or each.mode == GLOBAL)
+        and len(world.managers) == 1
+    ):
         needed.add("m1")
     name = session.rng.choice([name for name in world.managers if name not in needed] or world.managers)
     world.drained.add(name)

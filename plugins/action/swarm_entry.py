@@ -13,7 +13,10 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import check_ignored_errors, check_keywords
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import (
+    check_ignored_errors,
+    check_keywords,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import (
     host_variables_of_play,

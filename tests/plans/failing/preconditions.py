@@ -89,6 +89,8 @@ class Preconditions:
             return False
         if failed.kind == "command":  # a host that cannot download its packages is left out
             return step.host == failed.host and step.module != "swarm_maintenance"
+        if failed.kind == "preview swarm_data_move inspected" and failed.options["side"] == "target":
+            return step.host == failed.host and step.module == "swarm_data_move"  # another target is chosen
         if failed.kind == "swarm_repair" and self._site.world.hosts[failed.host]["group"] == "swarm_workers":
             return False  # it joins again, and no manager needs it
         is_for_all = failed.host == "localhost" or (failed.module == "swarm_plan" and " host_" not in failed.kind)

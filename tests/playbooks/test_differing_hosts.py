@@ -74,3 +74,19 @@ def test_a_play_chooses_a_file_of_variables_for_each_swarm(site: Site) -> None:
     assert run.status == 0, run.output
     copies = {(file.parent.name, RED in file.name) for file in site.controller.glob("*/*.tar.gz")}
     assert copies == {("live", True), ("second", True), ("test", False)}
+
+
+def test_a_wrapper_that_cannot_name_its_node_drains_none(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    files = {
+        "roles/mine/defaults/main.yml": {"drain_managers_nodes": ["{{ node }}"]},
+        "roles/mine/tasks/main.yml": [{"include_role": {"name": "quorate.swarm.drain_managers"}}],
+        "site.yml": [{"hosts": "swarm_managers", "gather_facts": False, "roles": ["mine"]}],
+    }
+    for name, content in files.items():
+        (site.controller / name).parent.mkdir(parents=True, exist_ok=True)
+        (site.controller / name).write_text(json.dumps(content))
+    before = site.everything()
+    run = site.play(site.controller / "site.yml")
+    assert run.status != 0 and "drain_managers_nodes in the defaults of the role mine" in run.output, run.output
+    assert site.everything() == before

@@ -9,6 +9,7 @@ All managers are queried, because a partitioned leader reports a healthy swarm f
 from __future__ import annotations
 
 import collections
+import contextlib
 import dataclasses
 import typing as t
 
@@ -92,6 +93,7 @@ class RepositoriesPlan(Plan):
     #: The cluster IDs for which each host reads its repositories. Swarms with the same settings share a host.
     steps: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     hosts: list[str] = dataclasses.field(default_factory=list)  #: all hosts of these swarms
+    left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each swarm with unusable settings
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -111,7 +113,9 @@ def plan(play: Play) -> QueryPlan:
     """Decide which hosts are queried next."""
     queries = QueryPlan(archives=_archive_readers(play), has_remedy=play.options_for(HealthOptions).remedy != "none")
     for swarm in swarms_of(play.infos):
-        own = play.adopt_settings(swarm.infos, must_agree=False)
+        with contextlib.suppress(Refused):  # repositories() reports it, or the plan of maintain
+            play.adopt_settings(swarm.infos, must_agree=False)
+        own = play.for_hosts(swarm.infos)
         patience = own.options_for(HealthOptions).settle_timeout
         unmet_expectations({}, own.shared.swarm_expect)  # rejects invalid expectations before anything is changed
         reasons = [*unsettled_reasons(swarm), *_port_doubts(own, swarm)] if patience > 0 else []
@@ -205,7 +209,11 @@ def repositories(play: Play) -> RepositoriesPlan:
     readers: dict[str, SwarmOptions] = {}
     for swarm in play.required("result", HealthResult).swarms:
         hosts = [host for host in hosts_in(swarm) if host not in play.dropped]
-        site = play.adopt_settings(hosts, must_agree=False).shared
+        try:
+            site = play.adopt_settings(hosts, must_agree=False).shared
+        except Refused as error:
+            decided.left_out.append(f"swarm {swarm.cluster_id}: {error}")
+            continue
         if hosts and site.swarm_data_repository:
             reader = next((host for host in readers if readers[host] == site), swarm.host or hosts[0])
             readers[reader] = site
@@ -307,12 +315,15 @@ def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
     return StrayHost(host, info.state, problem, info.facts.engine.root_dir)
 
 
-@PLANNER.phase(required=["health_result"], optional=["__health_remedy", "__swarm_applications"])
+@PLANNER.phase(
+    required=["health_result"], optional=["__health_remedy", "__health_repositories", "__swarm_applications"]
+)
 def report(play: Play) -> HealthResult:
     """Add the printed report, the failures and the statistic to the result of judge()."""
     result = play.required("result", HealthResult)
     lines = _report_lines(play, result)
-    failures = _failures(play, result) + _broken_by_remedy(play)
+    located = play.outcome("repositories", RepositoriesPlan).value or RepositoriesPlan()
+    failures = [*located.left_out, *_failures(play, result), *_broken_by_remedy(play)]
     swarms = [SwarmHealthStats.of(swarm) for swarm in result.swarms]
     stats = HealthStats(swarms, result.worst, result.others, result.unsettled, lines, failures)
     verdict = [swarm.summary for swarm in result.swarms]

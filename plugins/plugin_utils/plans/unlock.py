@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine import EngineResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock import (
     QuorumNumbers,
@@ -29,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
     failed,
     prefixed,
     severity_of,
+    warning,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.unlock import UnlockOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
@@ -135,7 +137,10 @@ def plan(play: Play) -> UnlockPlan:
     locked = ", ".join(host for host, info in selected.items() if info.state == "locked")
     lines = [f"Will unlock {locked}"] if locked else []
     for swarm in swarms_of(play.infos):
-        play.adopt_settings(swarm.infos, must_agree=False)
+        try:
+            play.adopt_settings(swarm.infos, must_agree=False)
+        except Refused as error:  # a step that needs the setting fails, but no other swarm stays locked
+            lines.append(warning(f"swarm {swarm.cluster_id}: {error}"))
     restartable = {host: info for host, info in selected.items() if _may_restart(play, host)}
     lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(restartable)]
     steps = {host: info.cluster_id for host, info in selected.items()}

@@ -36,6 +36,8 @@ INCLUDED_ROLES = {
     "report": ("health",),
     "restore": ("rotate_unlock_key",),
 }
+#: The default of any other option may widen a change: an empty drain_managers_nodes means all managers.
+_HARMLESS_DEFAULTS = ("backup_", "health_", "history_", "list_backups_", "report_", "verify_backup_")
 _WAY_OUT = "If the variable is your own, add its name to swarm_unrelated_variables."
 
 
@@ -49,7 +51,7 @@ class WrapperDefault(t.NamedTuple):
 def wrapper_options(task: t.Any, settings: Settings) -> dict[str, t.Any]:
     """Return the options that get their value from the defaults of a wrapper role, and warn of each.
 
-    The wrapper may have meant the variable for its own tasks, so a value that is invalid for us is left out.
+    The wrapper may have meant the variable for its own tasks, so a value that is invalid for us is left out. Raises Refused.
     """
     defaults = _applicable_defaults(task, settings)
     if not defaults:
@@ -65,6 +67,10 @@ def wrapper_options(task: t.Any, settings: Settings) -> dict[str, t.Any]:
             problem = _why_invalid(name, value)
         except AnsibleError:
             problem = "its template cannot be rendered"
+            if not name.startswith(_HARMLESS_DEFAULTS):
+                raise Refused(
+                    f"read {name} in {origin}", problem, f"Define the variables that it uses. {_WAY_OUT}"
+                ) from None
         if not problem:
             values[name] = value
             if value != spec_of(name).get("default"):

@@ -9,9 +9,10 @@ import copy
 import dataclasses
 import functools
 import os
+import re
 import typing as t
 
-from ansible.errors import AnsibleUndefinedVariable
+from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible.template import Templar
 from ansible.utils.display import Display
 
@@ -67,6 +68,20 @@ def is_unanswered(name: str, value: t.Any) -> bool:
         return value is None
     spec = spec_of(name)
     return spec.get("type") in ("bool", "dict", "float", "int") or ("default" in spec and name not in _MAY_BE_EMPTY)
+
+
+def _unreadable(name: str, error: AnsibleError, *, is_secret: bool) -> AnsibleError:
+    """Return the error for a variable that cannot be rendered. Ansible's own message can quote the whole value."""
+    cause = str(error).rstrip(".")
+    if is_secret:
+        harmless = re.findall(r"'\w+' is undefined|no attribute '\w+'|no vault secrets[\w ]*", cause)
+        cause = harmless[-1] if harmless else "its template or a lookup in it fails, or it cannot be decrypted"
+    if not isinstance(error, AnsibleUndefinedVariable):
+        return AnsibleError(f"Could not read {name}: {cause}. Correct it, or give the vault password.")
+    remedy = "Define that variable for this host."
+    if "'inventory_dir'" in cause:
+        remedy = "Ansible defines it only for listed hosts: add 'localhost ansible_connection=local' to the inventory."
+    return AnsibleUndefinedVariable(f"Could not read {name}: {cause}. {remedy}")
 
 
 @dataclasses.dataclass
@@ -226,11 +241,8 @@ class Settings:
                 return self.captured[name]
         try:
             return self.template(self.variables[name]) if name in self.variables else None
-        except AnsibleUndefinedVariable as error:
-            remedy = "Define that variable for this host."
-            if "'inventory_dir'" in str(error):
-                remedy = "Ansible defines it only for listed hosts: add 'localhost ansible_connection=local' to the inventory."
-            raise AnsibleUndefinedVariable(f"Could not read {name}: {error}. {remedy}") from None
+        except AnsibleError as error:
+            raise _unreadable(name, error, is_secret=self.aliases.get(name, name) in WITH_SECRETS) from None
 
     def _parsed(self, name: str, value: t.Any) -> t.Any:
         if name in ("swarm_archive", "history_compared_with") and unquoted(value).lower() == "latest":

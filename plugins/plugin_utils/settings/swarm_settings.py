@@ -12,6 +12,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import location_keys, parse_destination
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.host_settings import HostSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import WITH_SECRETS
 
@@ -26,6 +27,8 @@ PER_HOST = _OF_MACHINE.union(
     "maintain_handlers maintain_packages maintain_reboot maintain_tasks swarm_dead_man_timeout swarm_metrics_directory "
     "swarm_metrics_host swarm_persistent_paths swarm_prune_all_series swarm_wait_timeout unlock_restart_if_stuck".split()
 )
+_RESTORING = frozenset({"bring_back", "replay", "restore", "restore_data"})
+_CHANGING_KEYS = frozenset({"bootstrap", "renew_trust", "restore", "rotate_unlock_key"})
 #: These say which recovery point a task with run_once reads.
 POINT_SOURCE = (
     "swarm_archive_cluster_id",
@@ -38,6 +41,40 @@ POINT_SOURCE = (
 _SELECTING = frozenset("swarm_data_images swarm_data_select".split())
 #: ... and leaves out only what is in all of these lists.
 _EXCLUDING = frozenset("backup_data_give_up swarm_data_exclude swarm_disposable_volumes swarm_shared_volumes".split())
+
+
+def _decisive(operation: str) -> tuple[str, ...]:
+    """Return the beginnings of the variables that decide what an operation changes. A difference in others is a warning."""
+    names = [f"{operation}_", "swarm_managers_group", "swarm_workers_group"]
+    if operation not in ("renew_trust", "rotate_unlock_key"):  # all others can move tasks
+        names += ["swarm_allow_empty_volumes", "swarm_disposable_volumes", "swarm_shared_volumes"]
+    if operation in ("bootstrap", "maintain"):
+        names += ["swarm_accepted_findings", "swarm_zone_label"]
+    if operation in _CHANGING_KEYS:
+        names += ["swarm_escrow_"]
+    if operation in _RESTORING:
+        names += [
+            *POINT_SOURCE,
+            "swarm_archive",
+            "swarm_data_keep_content",
+            "swarm_data_points",
+            "swarm_data_services",
+            "swarm_data_take_backup",
+            "swarm_rerun_jobs",
+        ]
+    return tuple(names)
+
+
+def _compared(name: str, value: t.Any) -> t.Any:
+    """Return the part of a value on which hosts must agree. Each may have its own credentials for the repository."""
+    if name != "swarm_data_repository" or not value:
+        return value
+    try:
+        given = parse_destination(value, f"use {name}")
+    except Refused:  # the step that opens it says why
+        return value
+    parts = {**given.get("environment", {}), **given}
+    return {key: part for key, part in parts.items() if key in location_keys(given) or key.startswith("keep_")}
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
@@ -67,7 +104,7 @@ class SwarmSettings:
         for own in self.hosts.values():
             for name in own.custom & _SELECTING:
                 values[name] = [*values[name], *(item for item in own.values[name] if item not in values[name])]
-            for name in own.custom & _EXCLUDING:
+            for name in own.stated & _EXCLUDING:
                 values[name] = [item for item in values[name] if item in own.values[name]]
             if "swarm_data_services" in own.custom:
                 values["swarm_data_services"] = {**own.values["swarm_data_services"], **values["swarm_data_services"]}
@@ -79,12 +116,18 @@ class SwarmSettings:
 
     @property
     def errors(self) -> dict[str, str]:
-        """Why variables cannot be used. That of another than the first host counts only if no host has a value."""
-        errors = dict(next(iter(self.hosts.values())).errors)
-        for host, own in self.hosts.items():
+        """Why variables cannot be used.
+
+        A host other than the first may lack what a template needs, and then follows the others. That is not safe if its
+        value might select data, or ask for encryption.
+        """
+        errors: dict[str, str] = {}
+        for number, (host, own) in enumerate(self.hosts.items()):
             for name, error in own.errors.items():
-                if own.is_manager and not any(name in other.stated for other in self.hosts.values()):
-                    errors.setdefault(name, f"{host}: {error}")
+                has_substitute = name != "swarm_copies" and any(name in other.stated for other in self.hosts.values())
+                selects = name in (*_SELECTING, "swarm_data_bind_mounts", "swarm_data_services")
+                if number == 0 or selects or (own.is_manager and not has_substitute):
+                    errors.setdefault(name, f"{error} (on {host})")
         return errors
 
     @property
@@ -96,7 +139,7 @@ class SwarmSettings:
             others = []
             for host, own in self.hosts.items():
                 counts = name in own.stated or (own.is_manager and name not in own.errors)
-                if counts and own.values[name] != self.hosts[owner].values[name]:
+                if counts and _compared(name, own.values[name]) != _compared(name, self.hosts[owner].values[name]):
                     others.append(host)
             if others:
                 clauses[name] = f"{name} differs between {owner} and {abridged(others)}"
@@ -152,7 +195,7 @@ class PlaySettings:
         if errors := [error for name, error in chosen.errors.items() if name not in self.only_compared]:
             raise Refused(f"plan {self.operation}", "; ".join(dict.fromkeys(errors)))
 
-    def require_agreement(self, chosen: SwarmSettings, prefixes: tuple[str, ...] = ("",)) -> None:
+    def require_agreement(self, chosen: SwarmSettings, prefixes: tuple[str, ...]) -> None:
         """Raise Refused if the hosts disagree on a variable whose name has one of these beginnings."""
         if clauses := [clause for name, clause in chosen.disagreements.items() if name.startswith(prefixes)]:
             remedy = (
@@ -165,10 +208,12 @@ class PlaySettings:
         """Check the settings of a swarm, and pass them on to the steps of its hosts. Raises Refused."""
         self.require_valid(chosen)
         if must_agree:
-            self.require_agreement(chosen)
+            self.require_agreement(chosen, _decisive(self.operation))
         for clause in chosen.disagreements.values():
             self.warn(f"{clause}. Give all hosts of a swarm the same value.")
         for host, own in chosen.hosts.items():
+            for name in sorted(own.errors.keys() - chosen.errors.keys()):
+                self.warn(f"{name} cannot be read for {host}, which uses the value of its swarm instead.")
             if loans := chosen.lent_to_member(own):
                 self.borrowed[host] = loans
 

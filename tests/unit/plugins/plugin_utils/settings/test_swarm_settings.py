@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import copy_plan
@@ -28,7 +29,7 @@ def play_of(warnings=None, template=lambda value: value, **by_host):
         for host in GROUPS["all"]
     }
     reader = SettingsReader(
-        hosts["w1"], {**options_of("swarm", "main", "copy", "data"), **options_of("backup", "main")}
+        hosts["w1"], {**options_of("swarm", "main", "copy", "data", "repository"), **options_of("backup", "main")}
     )
     read = {host: reader.read(own, by_host.get(host, {})) for host, own in hosts.items()}
     settings = PlaySettings("backup", read, pytest.fail if warnings is None else warnings.append)
@@ -101,7 +102,7 @@ def test_a_password_is_neither_lent_nor_named():
 
 def test_an_invalid_value_is_refused_also_if_the_first_manager_has_none():
     play = play_of(m2={"swarm_require_readiness": "perhaps"})
-    with pytest.raises(Refused, match="m2: .*swarm_require_readiness"):
+    with pytest.raises(Refused, match="swarm_require_readiness.*on m2"):
         play.adopt_settings(play.hosts, must_agree=False)
 
 
@@ -119,3 +120,39 @@ def test_the_settings_of_single_hosts_exist():
 def test_a_backup_takes_bind_mounts_if_any_host_selects_them():
     play = play_of([], m1={"swarm_data_bind_mounts": False}, w1={"swarm_data_bind_mounts": True})
     assert play.adopt_settings(play.hosts, must_agree=False).shared.swarm_data_bind_mounts is True
+
+
+@pytest.mark.parametrize("kind", [AnsibleError, AnsibleUndefinedVariable])
+@pytest.mark.parametrize(("host", "name"), [("m2", "swarm_copies"), ("w1", "swarm_data_services")])
+def test_an_unreadable_wish_is_neither_replaced_nor_quoted(host, name, kind):
+    def template(value):
+        if "{{" in str(value):
+            raise kind(f"{value}: 'nope' is undefined")  # as ansible-core 2.16 words it
+        return value
+
+    others = {"swarm_copies": [PLAIN], "swarm_data_services": {"db": {}}}
+    play = play_of(template=template, m1=others, **{host: {name: "hunter2 {{ nope }}"}})
+    with pytest.raises(Refused, match=f"{name}: 'nope' is undefined.*on {host}") as refusal:
+        play.adopt_settings(play.hosts, must_agree=False)
+    assert "hunter2" not in str(refusal.value)
+
+
+def test_a_setting_that_an_operation_does_not_use_only_warns():
+    warnings = []
+    play = play_of(warnings, m2={"swarm_disposable_volumes": ["cache"]})
+    play.settings.operation = "rotate_unlock_key"
+    play.adopt_settings(play.hosts, must_agree=True)
+    assert len(warnings) == 1
+
+
+def test_a_restore_needs_one_repository_but_not_the_same_credentials():
+    def restore(address, key):
+        own = {"swarm_data_repository": {"environment": {"RESTIC_REPOSITORY": address, "AWS_ACCESS_KEY_ID": key}}}
+        usual = {"swarm_data_repository": {"environment": {"RESTIC_REPOSITORY": "s3:host/a", "AWS_ACCESS_KEY_ID": "1"}}}
+        play = play_of(m1=usual, m2=usual, w1=own)
+        play.settings.operation = "restore"
+        play.adopt_settings(play.hosts, must_agree=True)
+
+    restore("s3:host/a", "2")
+    with pytest.raises(Refused, match="swarm_data_repository differs between m1 and w1"):
+        restore("s3:host/b", "1")

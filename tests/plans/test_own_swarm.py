@@ -159,7 +159,7 @@ def test_the_swarm_of_another_host_stops_no_restore(site, options, is_lost):
     assert (f"swarm_archive_cluster_id={RED}" in output_of(run)) == is_lost
 
 
-@pytest.mark.parametrize("others", [["b1"], ["b1", "b2", "b3"]])
+@pytest.mark.parametrize("others", [["b1", "b2"], ["b1", "b2", "b3"]])
 @pytest.mark.parametrize("hostname", ["b1", "m1"])
 def test_the_managers_of_an_unrelated_swarm_are_not_missed(site, others, hostname):
     site.world.add_swarm(RED, ["m1"])
@@ -186,6 +186,7 @@ def test_a_former_manager_in_its_own_swarm_is_missed(site, has_old_address):
     run = Run(site.world, "restore", options)
     assert "m3: it is in another swarm" in run.failures["m1"]
     assert ("swarm leave" in output_of(run)) == has_old_address
+    assert Run(site.world, "bring_nodes_back", {"bring_nodes_back_host": "m1"}).failures
 
 
 def test_the_namesake_of_a_lost_server_is_not_told_to_leave(site, options):
@@ -195,3 +196,17 @@ def test_the_namesake_of_a_lost_server_is_not_told_to_leave(site, options):
     run = Run(site.world, "restore", options)
     assert run.failures
     assert "restore_nodes" in output_of(run) and "swarm leave" not in output_of(run)
+
+
+def test_the_empty_point_of_a_provisioned_swarm_does_not_hide_the_lost_one(site):
+    variables = {**swarm_with_data(site), "swarm_data_select": ["all"]}
+    assert not Run(site.world, "backup_data", variables).failures
+    time.sleep(1)  # points are ordered by their second
+    site.world.add_swarm(NEW, [])
+    for host in site.world.hosts:
+        site.world.lose(host)
+        site.world.enter(host, NEW, "manager" if host.startswith("m") else "worker")
+    assert not Run(site.world, "backup_data", variables).failures
+    request = {"swarm_recovery_point": "latest", "restore_host": "m1", "restore_confirmed": True}
+    run = Run(site.world, "restore", {**variables, **request})
+    assert f"swarm_archive_cluster_id={RED}" in run.failures["m1"]

@@ -102,11 +102,30 @@ class ModuleAction(ActionBase):
         )
 
     def _run_with_default_escrow(self, options: Json, settings: Settings, task_vars: t.Any) -> Json:
-        """Use the escrow if one is configured. Raises SwarmError, before any change, if it is unusable."""
-        call = self._escrowed_call(settings, task_vars)
-        if call.escrow is None:
+        """Use the escrow if one is configured. Raises SwarmError if it is unusable and the task would change the key."""
+        try:
+            call = self._escrowed_call(settings, task_vars)
+            if call.escrow is not None:
+                return call.run_for_own_swarm(options)
+        except SwarmError as error:
+            if (
+                self._task.async_val
+                or options.get("rotate")
+                or (preview := self._preview(options, task_vars)).get("changed")
+            ):
+                raise
+            settings.warn(f"swarm_unlock_key runs without the escrow: {error.cause}. {error.remedy}".strip())
+            return preview
+        return self._execute(options, task_vars)
+
+    def _preview(self, options: Json, task_vars: t.Any) -> Json:
+        """Run the module in check mode."""
+        check_mode = self._task.check_mode
+        self._task.check_mode = True
+        try:
             return self._execute(options, task_vars)
-        return call.run_for_own_swarm(options)
+        finally:
+            self._task.check_mode = check_mode
 
     def _with_variable_names(self, message: str, task_vars: t.Any) -> str:
         """In our roles, replace the module's options in a message by the variables that the user sets."""

@@ -302,7 +302,8 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
         "__backup_data_copied",
         "__swarm_applications",
         "__swarm_now_running",
-    ]
+    ],
+    compared=["repository"],
 )
 def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
@@ -316,9 +317,14 @@ def report(play: Play) -> BackupDataReport:
     for point in points:
         cause = play.outcome("opened", object, point.manager).cause
         # A swarm that is not set up for data backups may have no repository.
-        if cause and point.selects_nothing and not point.shared.swarm_require_readiness:
+        is_set_up = point.shared.swarm_data_repository or point.shared.swarm_require_readiness
+        if cause and point.selects_nothing and not is_set_up:
             summary.lines.append(warning(f"swarm {point.cluster_id} selects no data, and is not backed up: {cause}"))
         else:
+            if point.selects_nothing:
+                summary.lines.append(
+                    warning(f"swarm {point.cluster_id} selects no data, so only its state is backed up")
+                )
             earlier_failures = len(summary.failures)
             stats.append(_report_point(play, point, summary))
             copied = play.outcome("copied", CopiedPoints, point.manager)

@@ -53,7 +53,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.queries import unmet_expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.engine_changes import engine_warnings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, other_swarm
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
@@ -190,7 +190,7 @@ def _lost_swarms(infos: HostInfos, host: str, options: RestoreOptions) -> list[s
     own = infos[host].cluster_id if host in infos else ""
     if own and not options.allow_other_cluster:
         # A swarm that the host has just founded has no backup. compare() then refuses, and names the way out.
-        return [own, ELSE_ANY] if other_swarm.is_alone(infos[host]) else [own]
+        return [own, ELSE_ANY] if infos[host].state == "manager" else [own]
     return [swarm.cluster_id for swarm in swarms_of(infos) if not swarm.host and swarm.cluster_id != own]
 
 

@@ -124,7 +124,8 @@ def _absent_managers(play: Play, nodes: t.Sequence[Node], before: Baseline, lost
     vacant = _vacant_nodes(play, nodes, before)
     for host, info in managers.items():
         match = max(map(machine_of(info, host=host).match, vacant), default=Match.NONE)
-        if info.cluster_id in other_swarms and match is Match.NONE:
+        may_be_accident = other_swarm.is_alone(info)  # as after docker swarm init
+        if info.cluster_id in other_swarms and match is Match.NONE and not may_be_accident:
             absent.unrelated.append(host)
             continue
         reason = _why_absent(play, host, info, nodes, was_member=match >= Match.ADDRESS)

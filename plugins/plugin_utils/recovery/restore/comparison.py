@@ -52,7 +52,7 @@ def check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> li
         Refused: Such a swarm had a node with the host's name.
     """
     info = infos[host]
-    if not _has_founded(info, chosen.point.cluster_id):
+    if not _runs_unrestored(info, chosen.point.cluster_id):
         return []
     lines = []
     former = []
@@ -85,7 +85,7 @@ def ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> li
         for cluster_id, name in fetched.earlier_swarms.items()
         if not _is_running(cluster_id, infos)
     ]
-    if not choices or not _has_founded(infos[host], fetched.cluster_id):
+    if not choices or not _runs_unrestored(infos[host], fetched.cluster_id):
         return []
     return [
         f"{other_swarm.describe(host, infos[host])}, and there are also archives of an earlier swarm. "
@@ -94,9 +94,9 @@ def ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> li
     ]
 
 
-def _has_founded(info: HostInfo, cluster_id: str) -> bool:
-    """Whether a host is the only node of this swarm, and no restore has made it that."""
-    return other_swarm.is_alone(info) and info.cluster_id == cluster_id and not info.state_directory.origin
+def _runs_unrestored(info: HostInfo, cluster_id: str) -> bool:
+    """Whether a host is a running manager of this swarm, and no restore has made it that."""
+    return info.state == "manager" and info.cluster_id == cluster_id and not info.state_directory.origin
 
 
 def _is_running(cluster_id: str, infos: HostInfos) -> bool:

@@ -411,3 +411,14 @@ def test_the_state_directory_is_that_of_the_host_that_runs_the_module(delegate, 
     variables = {"inventory_hostname": "m2", "hostvars": hosts, "swarm_engine_service": "of-the-play", **hosts["m2"]}
     options = plugin.run(task_vars=variables)
     assert (options.get("state_directory"), options["service_name"]) == (expected, "of-the-play")
+
+
+@pytest.mark.parametrize("has_autolock", [True, False])
+def test_an_unusable_escrow_fails_only_a_task_that_would_change_the_key(site, has_autolock):
+    def module(options):
+        assert runner._task.check_mode or not options.get("autolock")
+        return {"cluster_id": CLUSTER, "changed": bool(options.get("autolock")) and not has_autolock}
+
+    Path(site["swarm_escrow_program"]).write_text("#!/bin/sh\nexit 1\n")
+    runner = Runner("swarm_unlock_key", {"autolock": True}, module)
+    assert bool(runner.run(task_vars=site).get("failed")) != has_autolock

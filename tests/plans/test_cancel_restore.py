@@ -7,12 +7,17 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import dataclasses
 import itertools
 
 import pytest
 from cases import RED, data_of, restore_data
 from interpreter import Killed, Run
 from test_plans import Site
+
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.unfinished_restore import UnfinishedRestores
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 
 RESTORING = "quorate.swarm.restoring"
 CANCEL = {"restore_data_cancel": True, "restore_data_confirmed": True}
@@ -96,3 +101,23 @@ def test_a_service_that_a_deployment_has_started_on_a_mixture_fails_the_cancella
     kill(site, options, moved=1)
     del queue_of(site)[RESTORING]
     assert "queue" in Run(site.world, "restore_data", CANCEL).failures["m1"]
+
+
+def test_a_request_that_selects_nothing_is_refused(site, options):
+    nowhere = {**options, "restore_data_nodes": {"m1": "none", "w1": "none"}}
+    assert "leaves out all selected data" in Run(site.world, "restore_data", nowhere).failures["m1"]
+    assert "no data is named" in Run(site.world, "restore_data", {**options, "restore_data": []}).failures["m1"]
+
+
+def test_a_dump_of_a_subpath_does_not_replace_the_whole_volume(site, options, monkeypatch):
+    use_of = Service.use_of
+    monkeypatch.setattr(Service, "use_of", lambda *arguments: dataclasses.replace(use_of(*arguments), subpath="pg"))
+    run = Run(site.world, "restore_data", {**options, "restore_data": "service/db"})
+    assert "mounts only its subpath pg" in run.failures["m1"]
+    assert "db.before-restore" not in data_of(site)["w1"]
+
+
+def test_nothing_else_is_restored_while_network_storage_is_half_replaced(site, options, monkeypatch):
+    monkeypatch.setattr(UnfinishedRestores, "half_replaced_on_network", lambda self: {LocalData("volume", "media")})
+    assert "only a part of volume media" in Run(site.world, "restore_data", options).failures["m1"]
+    assert data_of(site)["w1"]["queue-2"] == "spoilt too"

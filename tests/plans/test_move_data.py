@@ -255,3 +255,25 @@ def test_another_operation_moves_data_only_on_request_and_confirmation(site, cas
     assert not Run(site.world, role, {**moving, confirmation: True}).failures
     assert not any(node in each["slots"] for each in site.world.swarms[RED]["applications"].values())
     assert site.world.swarms[RED]["nodes"].get(node, {}).get("availability") != "active"
+
+
+def test_the_target_of_an_unfinished_move_is_neither_drained_nor_emptied(site, case):
+    play(site, case.options, "copied")
+    drain = {"drain_managers_nodes": ["m2"], "drain_managers_confirmed": True}
+    assert "the move of db" in play(site, drain, role="drain_managers").failures["m1"]
+    assert "has not finished" in play(site, {"move_data": "db,node/m2", "move_data_confirmed": True}).failures["m1"]
+    assert holders(site) == {"w1": ORDERS}
+
+
+def test_a_move_does_not_continue_without_its_target(site, case):
+    play(site, case.options, "placed")
+    site.world.hosts["m2"]["unreachable"] = "off"
+    assert "Bring that host back" in play(site, case.options).failures["m1"]
+
+
+def test_an_unhealthy_task_does_not_return_to_a_silent_source(site, case):
+    play(site, case.options, "placed")
+    site.world.hosts["w1"]["unreachable"] = "off"
+    site.world.hosts["m2"]["tasks_fail"] = True
+    assert "The current data of db is on m2" in play(site, case.options).failures["m1"]
+    assert list(holders(site)) == ["m2"]

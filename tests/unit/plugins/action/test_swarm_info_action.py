@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 import yaml
@@ -29,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.action import (
 from ansible_collections.quorate.swarm.plugins.module_utils.state import kept_key, node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls import module_action
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import escrow as escrows
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SHARED_OPTIONS
 from ansible_collections.quorate.swarm.tests.unit.documented import MODULES, options_of
 
@@ -422,3 +424,14 @@ def test_an_unusable_escrow_fails_only_a_task_that_would_change_the_key(site, ha
     Path(site["swarm_escrow_program"]).write_text("#!/bin/sh\nexit 1\n")
     runner = Runner("swarm_unlock_key", {"autolock": True}, module)
     assert bool(runner.run(task_vars=site).get("failed")) != has_autolock
+
+
+@pytest.mark.parametrize(("check", "at_once", "discards"), [(False, True, 1), (True, True, 0), (False, False, 0)])
+def test_the_key_file_copy_stays_until_the_escrow_has_the_key(site, monkeypatch, check, at_once, discards):
+    discard = Mock()
+    monkeypatch.setattr(escrows.Escrow, "stores_at_once", at_once)
+    monkeypatch.setattr(EscrowedCall, "_discard_key_file_copy", discard)
+    runner = Runner("swarm_unlock_key", {"keep_key_file": False, "escrow_cluster_id": CLUSTER}, Swarm(site, NEW[0]))
+    runner._task.check_mode = check
+    assert "failed" not in runner.run(task_vars=site)
+    assert discard.call_count == discards

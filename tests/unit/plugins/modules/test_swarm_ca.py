@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state import certifi
 from ansible_collections.quorate.swarm.plugins.modules import swarm_ca as module
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
+    NO_LEADER,
     FakeApi,
     FakeSwarm,
     Request,
@@ -137,3 +138,9 @@ def test_a_node_that_does_not_follow(swarm: RotatingSwarm, run_module: RunModule
     assert "BEGIN" not in result["msg"]
     swarm.nodes["id-w1"]["Status"]["State"] = "down"
     assert "w1 (id-w1) is down" in run_module(module.main, older_than=0, wait_timeout=9)["msg"]
+
+
+def test_no_rotation_begins_without_a_list_of_the_nodes(api, swarm, run_module):
+    api.answers["/nodes"] = [500, {"message": NO_LEADER}]
+    assert run_module(module.main, older_than=0)["failed"]
+    assert swarm.asked == []

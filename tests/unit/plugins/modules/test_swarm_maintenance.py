@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import change as node
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import maintenance
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
     LastMaintenance,
     MaintenanceRecord,
@@ -19,12 +20,14 @@ from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
     FakeApi,
     FakeSwarm,
+    api_info,
     api_node,
     api_service,
     api_task,
     managers,
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
+from ansible_collections.quorate.swarm.tests.unit.workloads import database
 
 
 @pytest.fixture(autouse=True)
@@ -192,3 +195,47 @@ def test_a_service_has_to_have_another_place(run_module: RunModule, swarm: FakeS
     assert "set allow_outage to stop these tasks anyway" in refused["msg"]
     allowed = run_module(swarm_maintenance.main, node="w1", state="begun", allow_outage=True)
     assert allowed["drained"]["stranded"] == ["web"]
+
+
+def test_a_node_is_not_drained_under_a_running_job(run_module, swarm):
+    swarm.services.append(api_service("migrate", mode={"ReplicatedJob": {}}))
+    swarm.tasks.append(api_task("migrate", "w1", desired="complete"))
+    result = run_module(swarm_maintenance.main, node="w1", state="begun", wait_timeout=5)
+    assert "the job migrate is still running" in result["msg"]
+    assert [task["Status"]["State"] for task in swarm.tasks] == ["running", "running"]
+
+
+def test_the_maintenance_of_an_unreachable_manager_does_not_end(run_module, swarm):
+    run_module(swarm_maintenance.main, node="m3", state="begun")
+    swarm.nodes["id-m3"]["ManagerStatus"]["Reachability"] = "unreachable"
+    assert "cannot reach it" in run_module(swarm_maintenance.main, node="m3", state="ended", wait_timeout=5)["msg"]
+    assert maintenance.IN_MAINTENANCE in spec(swarm, "m3")["Labels"]
+
+
+def test_a_manager_whose_log_stays_behind_fails_its_maintenance(run_module, swarm, monkeypatch, tmp_path):
+    swarm.info["DockerRootDir"] = str(tmp_path)
+    monkeypatch.setattr(wal, "newest_entry", lambda directory: (1, 1))
+    run_module(swarm_maintenance.main, node="m2", state="begun")
+    result = run_module(swarm_maintenance.main, node="m2", state="ended", wait_timeout=5)
+    assert "catch up with the raft log" in result["msg"]
+
+
+def test_a_manager_that_does_not_regain_its_vote_fails_its_maintenance(run_module, swarm):
+    record = MaintenanceRecord("manager", "active", "2026-01-01T00:00:00Z", "manual")
+    spec(swarm, "w2")["Labels"] = {maintenance.IN_MAINTENANCE: str(record)}
+    swarm.obedient = False
+    assert run_module(swarm_maintenance.main, node="w2", state="ended", wait_timeout=5)["failed"]
+
+
+def test_a_node_is_not_drained_if_its_database_cannot_be_held_there(run_module, swarm, api):
+    swarm.services = [database(update="updating")]
+    swarm.tasks = [api_task("db", "w1")]
+    api.answers["/volumes"] = [200, {"Volumes": []}]
+    result = run_module(swarm_maintenance.main, node="w1", state="begun", allow_outage=True)
+    assert writes(api) == 0
+    assert "without their data" in result["msg"]
+
+
+def test_a_maintenance_does_not_begin_through_a_locked_manager(run_module, swarm):
+    swarm.info = api_info(state="locked")
+    assert run_module(swarm_maintenance.main, node="w1", state="begun")["error"] == "locked"

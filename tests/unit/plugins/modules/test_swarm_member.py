@@ -568,3 +568,11 @@ def test_a_rejoin_ignores_start_engine_and_returns_the_nodes(run_module, host, s
     options = {**ANEW, "remote_addresses": ["10.0.0.1:2377"], "state_directory": str(host.directory)}
     done = run_module(swarm_member.main, start_engine=False, **options)
     assert done["node_id"] in [node["id"] for node in done["nodes"]]
+
+
+def test_a_node_with_live_restore_does_not_leave_to_rejoin(run_module, host, demoted, peers, monkeypatch):
+    monkeypatch.setattr(startable, "_configuration_problems", lambda host: [])  # the file no longer has the setting
+    host.info = {**host.info, "LiveRestoreEnabled": True}
+    result = run_module(swarm_member.main, remote_addresses=["10.0.0.1:2377"], **ANEW)
+    assert host.done == []
+    assert "runs with live-restore" in result["msg"]

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
     recorded,
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
+from ansible_collections.quorate.swarm.tests.unit.workloads import database
 
 
 @pytest.fixture(autouse=True)
@@ -491,3 +492,30 @@ def test_a_member_of_the_quorum_is_not_replaced(api: FakeApi, run_module: RunMod
     answer = run_module(swarm_node.main, node="w1", replaces=["id-m3"])
     assert "the former node is a member of the quorum" in answer["msg"]
     assert writes(api) == []
+
+
+def test_a_demotion_that_would_move_a_task_off_its_data_is_refused(api, run_module, swarm):
+    volume = {"Mounts": [{"Type": "volume", "Source": "data", "Target": "/data"}]}
+    swarm.services = [api_service("store", "node.role==manager", container=volume)]
+    swarm.tasks = [api_task("store", "m3")]
+    api.answers["/volumes"] = [200, {"Volumes": []}]
+    result = run_module(swarm_node.main, node="m3", role="worker")
+    assert (result.get("error"), writes(api)) == ("refused", [])
+    assert "store" in result["msg"]
+
+
+def test_a_forgotten_demotion_is_not_repeated_at_the_cost_of_the_quorum(api, run_module):
+    voter = member_by_mistake()
+    voter["ManagerStatus"]["Reachability"] = "reachable"
+    FakeSwarm([*managers(2, reachability="unreachable"), voter]).install(api)
+    result = run_module(swarm_node.main, node="w1", role="worker")
+    assert (result.get("error"), writes(api)) == ("refused", [])
+
+
+def test_a_leader_does_not_step_down_if_its_database_cannot_be_held_there(api, run_module, swarm):
+    swarm.services = [database("node.role==manager", update="updating")]
+    swarm.tasks = [api_task("db", "m1")]
+    api.answers["/volumes"] = [200, {"Volumes": []}]
+    result = run_module(swarm_node.main, node="m1", step_down=True)
+    assert writes(api) == []
+    assert "without their data" in result["msg"]

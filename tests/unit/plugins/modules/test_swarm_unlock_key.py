@@ -275,3 +275,15 @@ def test_a_new_key_that_nobody_gets_is_a_warning(host, run_module, monkeypatch, 
     monkeypatch.setattr("ansible.module_utils.basic.AnsibleModule.warn", lambda self, text: warnings.append(text))
     run_quietly(run_module, **options)
     assert [OTHER in text for text in warnings] == [True] * warns
+
+
+def test_check_mode_keeps_the_key_file_copy(host, run_module):
+    run_module(module.main, keep_key_file=True)
+    assert not run_module(module.main, keep_key_file=False, check=True).get("failed")
+    assert (host.state.path.parent / "quorate-swarm-node.key").exists()
+
+
+def test_no_rotation_begins_without_a_list_of_the_managers(host, run_module):
+    host.api.answers["/nodes"] = [500, {"message": NO_LEADER}]
+    assert run_module(module.main, rotate=True)["failed"]
+    assert host.effects == []

@@ -11,6 +11,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import retention as module
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import archive_name
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import superseded_copies
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import without_credentials
@@ -213,3 +215,9 @@ def test_other_swarms_and_clocks_that_were_ahead_do_not_prevent_adoption() -> No
     stored = {name(day): module.UNRECORDED for day in (*DAYS[:2], DAYS[-1])}
     stored[name(DAYS[0], "green")] = stored[name(DAYS[0], suffix=".age")] = "daily7"
     assert run(stored, moment(DAYS[2]), {"keep_last": 2}) == [name(DAYS[0])]
+
+
+def test_the_new_copy_is_not_superseded_by_another_of_the_same_second():
+    new, other = (archive_name(cluster="a" * 25, node=letter * 25, created="2026-01-01T00:00:00Z") for letter in "bc")
+    assert superseded_copies([new, other], other, {"keep_last": 1}) == [new]
+    assert superseded_copies([new, other], new, {"keep_last": 1}) == []

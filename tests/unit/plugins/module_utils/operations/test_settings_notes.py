@@ -72,3 +72,12 @@ def test_a_damaged_note_is_named_and_kept(interrupted, tmp_path, content):
     with pytest.raises(SwarmError, match=r"swarm\.settings: the file is damaged"):
         recovery.tidy()
     assert note.exists()
+
+
+def test_a_note_of_an_unknown_section_changes_nothing(interrupted, tmp_path, api):
+    recovery, dummy = interrupted("1396835")
+    note = tmp_path / "docker/swarm.settings"
+    note.write_text(json.dumps({**json.loads(note.read_text()), "section": "EncryptionConfig"}))
+    with pytest.raises(SwarmError, match="the file is damaged"):
+        recovery.tidy()
+    assert api.asked("POST") == []

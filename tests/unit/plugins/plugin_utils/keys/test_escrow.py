@@ -10,10 +10,11 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
+from unittest.mock import MagicMock
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import (
     Escrow,
@@ -199,3 +200,20 @@ def test_another_content_is_refused(text: str, cause: str) -> None:
     with pytest.raises(BadEscrow, match=cause) as caught:
         load(text)
     assert "SWMKEY" not in str(caught.value)
+
+
+def test_no_key_is_written_to_an_escrow_that_would_lose_it(tmp_path):
+    readable = program(tmp_path, PROGRAM.format(tmp_path))
+    with pytest.raises(Refused, match="deleted with the job"):
+        Escrow(readable._store, Refused("write the escrow", "it is deleted with the job")).add(CLUSTER, KEYS[:1])
+    assert held(readable) == []
+
+
+@pytest.mark.parametrize(("is_contended", "attempts"), [(False, 1), (True, 3)])
+def test_a_failed_write_is_repeated_only_while_others_write(is_contended, attempts):
+    store = MagicMock()
+    store.read.side_effect = [dump([entry(number if is_contended else 1)]) for number in range(1, 9)]
+    store.replace.side_effect = BadEscrow("write the escrow", "rejected")
+    with pytest.raises(BadEscrow, match="rejected"):
+        Escrow(store).add(CLUSTER, KEYS[:1])
+    assert store.replace.call_count == attempts

@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement imp
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.joining import plan_restart
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import (
     bootstrap,
@@ -22,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import (
 )
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service, api_task
 from ansible_collections.quorate.swarm.tests.unit.hosts import NODES, defaults, fleet, info, node, play
+from ansible_collections.quorate.swarm.tests.unit.workloads import running, with_workloads
 
 WAITING = api_task("db", "", state="pending")
 RUNNING = api_task("db", "m3")
@@ -138,3 +140,9 @@ def test_bootstrap_does_not_push_a_task_to_a_host_that_is_about_to_join(change):
     variables = {"m3": change, "w2": {"swarm_labels": {"zone": "c"}}}
     with pytest.raises(Refused, match="service db has volume data on m3"):
         bootstrap.plan(play(infos, variables=variables, **defaults("bootstrap")))
+
+
+def test_a_worker_is_not_restarted_if_its_database_cannot_be_held_there():
+    seen = play(with_workloads(fleet(w1=info("w1", "worker")), [database(update="updating")], running("db", "w1")))
+    with pytest.raises(Refused, match="without their data"):
+        plan_restart(seen, "w1", seen.infos["m1"], attempted="restart w1")

@@ -10,7 +10,9 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.drain_managers import plan
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, info, node, play, without
+from ansible_collections.quorate.swarm.tests.unit.workloads import running, with_workloads
 
 
 def ids(nodes):
@@ -46,3 +48,9 @@ def test_it_refuses(infos: dict[str, Any], named: list[str], words: str) -> None
     with pytest.raises(Refused) as refused:
         plan(play(infos, nodes=named))
     assert words in str(refused.value)
+
+
+def test_the_only_manager_that_can_run_a_service_is_not_drained():
+    infos = with_workloads(fleet(), [api_service("proxy", "node.id==id-m3")], running("proxy", "m3"))
+    with pytest.raises(Refused, match="drain_managers_allow_stranded"):
+        plan(play(infos, nodes=["m3"]))

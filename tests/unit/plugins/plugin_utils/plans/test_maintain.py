@@ -457,3 +457,9 @@ def test_only_a_worker_that_is_listed_as_down_is_restarted_again(down, state):
     on_worker = upgrading(seen=seen)
     on_worker.hosts = ["w1"]
     assert maintain.host_start(on_worker).engine_state == state
+
+
+def test_allowing_an_outage_does_not_allow_a_database_to_leave_its_data():
+    answer = plan_with([database(update="updating")], running("db", "w2"), allow_outage=True)
+    assert order(answer) == []
+    assert "without their data" in answer.left_out[0]

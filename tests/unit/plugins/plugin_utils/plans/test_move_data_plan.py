@@ -7,10 +7,12 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.lock import Holder
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import VolumeInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult, InspectedData
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import DataLocator
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_data
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, data_play, mount
@@ -220,3 +222,74 @@ def test_a_service_that_has_never_started_needs_neither_its_image_nor_its_volume
     broken.tasks[0].update(Status={"State": "rejected"}, DesiredState="shutdown")
     plan = planned(app("db", "db"), broken, what="node/w1", target="w2", lacking={"w2": {"broken": "no image"}})
     assert titles(plan) == ["broken, db from w1 to w2"] and [each.source for each in plan.moves[0].move.data] == ["db"]
+
+
+def test_a_service_is_not_moved_during_its_update():
+    db = app("db", "db")
+    db.service["UpdateStatus"] = {"State": "updating"}
+    with pytest.raises(Refused, match="the update of service db is not finished"):
+        planned(db)
+
+
+def test_a_service_is_not_moved_during_its_restore():
+    db = app("db", "db")
+    db.service["Spec"]["Labels"]["quorate.swarm.restoring"] = '{"version":1,"point":"P","nodes":[]}'
+    with pytest.raises(Refused, match="another operation has changed service db"):
+        planned(db)
+
+
+@pytest.mark.parametrize(("source", "expected"), [("db", "is being scaled"), (SLOTS, "Fill the gaps first")])
+def test_a_service_that_lacks_a_task_is_not_stopped(source, expected):
+    db = app("db", source, on=["w1", "w1", "w1"])
+    del db.tasks[1]
+    with pytest.raises(Refused, match=expected):
+        planned(db)
+
+
+def test_a_volume_with_one_name_here_and_two_on_the_target_is_refused():
+    with pytest.raises(Refused, match="Write them alike"):
+        planned(app("db", "db-{{.Node.Hostname}}"), app("side", "db-w1"))
+
+
+def test_a_volume_with_an_unknown_template_is_refused():
+    with pytest.raises(Refused, match=r"template in .* is not supported"):
+        planned(app("db", 'db-{{printf "%02s" .Task.Slot}}'))
+
+
+def test_writes_are_discarded_only_by_a_cancellation():
+    with pytest.raises(Refused, match="applies only to a cancellation"):
+        planned(app("db", "db"), discard_writes=True)
+
+
+@pytest.mark.parametrize(
+    ("what", "location", "expected"),
+    [
+        ("node/w2", {"home": "id-w2", "is_certain": True}, "runs on w1, but its data is on w2"),
+        ("node/w1", {"home": "id-w2", "is_certain": True}, "runs on w1, but its data is on w2"),
+        ("db", {"node": "", "home": "", "candidates": ["id-w1", "id-w2"]}, "has no task, and data on w1, w2"),
+        ("db", {"node": "", "is_certain": False}, "uncertain which copy"),
+    ],
+)
+def test_a_copy_that_may_not_be_the_current_one_is_not_moved(monkeypatch, what, location, expected):
+    locate = DataLocator.of_service
+
+    def located(*arguments):
+        return [dataclasses.replace(task, **location) for task in locate(*arguments)]
+
+    monkeypatch.setattr(DataLocator, "of_service", located)
+    with pytest.raises(Refused, match=expected):
+        planned(app("db", "db"), what=what)
+
+
+def test_a_source_that_was_not_measured_is_not_moved():
+    play = data_play(app("db", "db"), volumes={"w1": ["db"]}, move_data=["db"])
+    play.register("move_request", {"m1": encode(move_data.request(play))})
+    play.register("measured", {"w1": {"failed": True, "msg": "input/output error"}})
+    with pytest.raises(Refused, match="w1: input/output error"):
+        move_data.candidates(play)
+
+
+def test_nothing_moves_while_a_restore_has_the_data_lock():
+    holder = Holder("other-run", "restore_data", "admin@elsewhere", "2026-01-01T00:00:00Z")
+    with pytest.raises(Refused, match="has had the data lock of w1"):
+        planned(app("db", "db"), facts={"w1": {"lock": holder}})

@@ -328,3 +328,15 @@ def test_what_an_interrupted_move_has_left_is_removed() -> None:
 def test_a_prefix_is_a_number() -> None:
     with pytest.raises(Refused, match="Name the interface as eth0 or eth0/32"):
         parse_interface("eth0/long")
+
+
+@pytest.mark.usefixtures("default_host_matching")
+def test_a_pattern_without_a_match_does_not_move_every_manager():
+    with pytest.raises(Refused, match="matches no host"):
+        phases.plan(play(HEALTHY, hosts=["n2:!n2"]))
+
+
+def test_a_manager_does_not_leave_while_no_other_has_a_quorum():
+    infos = {host: member(host, "quorum_lost", raft=old) for host, old in OLD.items()}
+    with pytest.raises(Refused, match="no other manager has a quorum"):
+        phases.move(play(infos, hosts=["n1"]))

@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import remove_node
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.hosts import (
     LOST,
     NODES,
@@ -22,6 +23,7 @@ from ansible_collections.quorate.swarm.tests.unit.hosts import (
     play,
     without,
 )
+from ansible_collections.quorate.swarm.tests.unit.workloads import running, with_workloads
 
 Infos = dict[str, dict[str, Any]]
 QUORUM = {"reachable": 2, "managers": 2, "can_lose": 0, "reasons": []}
@@ -156,3 +158,9 @@ def test_without_a_drain_a_running_node_still_has_to_be_reachable():
     assert (decided["drain"], decided["demote"]) == ([], [M3])
     with pytest.raises(Refused, match="remove_node_force"):
         remove_node.plan(play(fleet(m3=UNREACHABLE), node="m3", drain=False, force=False))
+
+
+def test_the_only_node_that_can_run_a_service_is_not_drained():
+    infos = with_workloads(fleet(), [api_service("proxy", "node.id==id-w1")], running("proxy", "w1"))
+    with pytest.raises(Refused, match="remove_node_allow_stranded"):
+        plan(infos, "w1", force=True)

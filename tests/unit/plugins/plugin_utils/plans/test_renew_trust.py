@@ -163,3 +163,9 @@ def test_archives_with_the_keys_from_before(found: list[Any], confirmed: bool, o
     assert answer.backup == (list(HOSTS) if backup else [])
     assert "".join(answer.lines).endswith(older)
     assert len(answer.lines) == bool(older)
+
+
+def test_it_refuses_an_escrow_that_would_lose_the_key():
+    refusal = Refused("write the escrow", "it is deleted with the job")
+    with pytest.raises(Refused, match="deleted with the job"):
+        renew_trust.plan(dataclasses.replace(asked(looked()), escrow_refusal=refusal))

@@ -308,3 +308,10 @@ def test_the_report_repeats_only_a_warning_about_revoked_credentials(tokens: lis
     plan = module.plan(play(FRESH, checked={**CHECKED, "revoked_join_tokens": tokens}))
     assert sum("renew_trust" in line for line in plan.lines) == 1
     assert len(plan.trust) == warnings
+
+
+@pytest.mark.parametrize("answer", [UNREACHABLE, {"archives": []}])
+def test_an_archive_that_was_not_read_is_not_restored(answer):
+    results = {"begin": {"m1": {"host": "m1"}}, "archive": {"m1": answer}}
+    with pytest.raises(Refused, match="m1 has not answered"):
+        module.compare(hosts.play(FRESH, task_results=results, **OPTIONS))

@@ -322,3 +322,9 @@ def test_another_change_than_the_requested_one_is_a_failure(autolock: str, found
     begun = rotated({"made": {"m1": UNREACHABLE}, "proof": all_say(shows(found))}, autolock=autolock)
     (stats,) = encode(rotation.report(begun).stats)["swarms"]
     assert (stats["good"], stats["current"]) == (False, found)
+
+
+def test_it_refuses_an_escrow_that_would_lose_the_key():
+    refusal = Refused("write the escrow", "it is deleted with the job")
+    with pytest.raises(Refused, match="deleted with the job"):
+        rotation.plan(dataclasses.replace(seen(fleet()), escrow_refusal=refusal))

@@ -58,3 +58,13 @@ def test_a_recovery_stops_it_unless_the_start_afterwards_would_cut_its_log() -> 
     assert fenced(["docker.socket"], MANAGER, may_stop=True)["running"] == ["m2"]
     plan = fenced(["docker.socket"], DAMAGED, may_stop=True)
     assert (plan["running"], plan["stopped"], len(plan["reasons"])) == ([], [], 1)
+
+
+@pytest.mark.parametrize(
+    ("state", "remedy"), [("locked", "member of swarm unknown"), ("daemon_down", "systemctl stop")]
+)
+def test_a_recovery_does_not_stop_the_engine_of_an_unidentified_swarm(state, remedy):
+    unidentified = {"state": state, "engine": {"active_units": ["docker.socket"]}}
+    plan = fence({**HERE, "m2": unidentified}, lost=["m2", "m3"], may_stop=True)
+    assert (plan["running"], plan["stopped"]) == ([], [])
+    assert remedy in plan["reasons"][0]

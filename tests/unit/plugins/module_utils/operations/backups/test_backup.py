@@ -34,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     Unsettled,
     WrongKey,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import backup as module
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import guards, own_workloads, state_copy
@@ -1175,3 +1176,69 @@ def test_settle_timeout_limits_the_wait_before_the_backup(world):
     world.host.change(lambda store: store["nodes"][3]["Status"].update(State="unknown"))
     error = str(refused(world, Unsettled, settle_timeout=7))
     assert "timed out after 7 s" in error and "increase settle_timeout" in error
+
+
+def lose_third_manager(world):
+    world.host.change(lambda store: store["nodes"][2]["ManagerStatus"].update(Reachability="unreachable"))
+
+
+def test_a_manager_that_is_lost_after_the_first_check_prevents_the_stop(world):
+    backup = world.backup()
+    backup.prepare()
+    lose_third_manager(world)
+    with pytest.raises(Refused, match="1 of 3 managers are reachable"):
+        backup.run()
+    assert world.effects == ["settle"]
+
+
+def test_the_later_of_two_backups_waits_until_the_stop_of_the_earlier_one_shows(world, monkeypatch):
+    world.host.change(lambda store: store["nodes"][2].update(UpdatedAt="2026-01-01T00:00:00.5Z"))
+    world.host.change(lambda store: world.host.me(store).update(UpdatedAt="2026-01-01T00:00:01.5Z"))
+    backup = world.backup()
+    backup.prepare()
+    monkeypatch.setattr("time.sleep", lambda seconds: lose_third_manager(world))
+    with pytest.raises(Refused, match="1 of 3 managers are reachable"):
+        backup.run()
+    assert world.effects == ["settle"]
+
+
+def test_a_leader_that_still_leads_after_the_handover_is_not_stopped(world, monkeypatch):
+    be_leader(world)
+    monkeypatch.setattr(module, "step_down_through", lambda *arguments, check: None)
+    assert "reachable follower" in str(refused(world, TimedOut, leader="step_down", peer_docker_host=PEER))
+
+
+def test_a_manager_that_is_lost_during_the_handover_prevents_the_stop(world, monkeypatch):
+    def step_down(*arguments, check):
+        if not check:
+            world.host.join(leader="m1")
+            lose_third_manager(world)
+
+    be_leader(world)
+    monkeypatch.setattr(module, "step_down_through", step_down)
+    with pytest.raises(Refused, match="1 of 3 managers are reachable"):
+        world.make(leader="step_down", peer_docker_host=PEER)
+    assert world.effects == []
+
+
+def test_a_service_that_does_not_run_the_engine_is_not_stopped(world, monkeypatch):
+    monkeypatch.setattr(daemon, "find_engine", lambda data_root: object())
+    monkeypatch.setattr(daemon, "foreign_service", lambda *arguments: "second.service")
+    assert "runs in second.service" in str(refused(world, Refused))
+
+
+def test_a_cold_backup_does_not_prune_hot_archives(world):
+    hot = world.make(method="hot", keep=1)["archive"]
+    assert world.make(is_changed=True, keep=1)["removed"] == []
+    assert Path(hot).exists()
+
+
+def test_a_copy_of_another_manager_is_not_archived(world):
+    def swap_identity():
+        world.host.hostname = "m3"
+        world.host.join()
+
+    world.host.state.before["copy"] = swap_identity
+    with pytest.raises(SwarmError, match="belongs to node id-m3"):
+        world.make()
+    assert world.archives() == []

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.restore_records import RestoreRecords
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_arrival, swarm_storage_info
 from ansible_collections.quorate.swarm.tests.unit.data_node import Copies, DataNode, actions, bind, files, volume, write
 
@@ -138,3 +139,12 @@ def test_a_path_that_release_1_2_has_postponed_keeps_its_download(node, copies):
 def test_nested_copies_are_not_postponed(node, copies):
     both = copies.tree(bind(node.srv), {"a": "outer"}), copies.tree(bind(node.srv / "in"), {"b": "inner"})
     assert actions(node.restore(*both, postponed=list(copies.stored))) == ["restored", "restored"]
+
+
+def test_a_postponed_copy_does_not_replace_content_that_awaits_a_choice(node, copies, monkeypatch):
+    large = copies.tree(bind(node.srv), {"photo": "large"})
+    postpone(node, large)
+    write(node.srv, {"photo": "from another disk"})
+    monkeypatch.setattr(RestoreRecords, "is_undecided", lambda records, path: True)
+    assert actions(node.restore(large)) == ["kept"]
+    assert files(node.srv) == {"photo": "from another disk"}

@@ -9,6 +9,7 @@ import hashlib
 import itertools
 import os
 import time
+from pathlib import Path
 
 import pytest
 
@@ -179,3 +180,64 @@ def test_the_restore_command_of_a_killed_run_is_ended_before_its_directory_is_re
     monkeypatch.setattr(DockerCommand, "remove_one_off", lambda docker: existed.append(workspace.exists()))
     cancel(node, data)
     assert existed == [True] and not node.leftovers()
+
+
+def two_downloads(node):
+    """Download the volumes a and b. Returns their data and their snapshots."""
+    data, snapshots, dummy = download(node, "volume", "a")
+    more_data, more_snapshots, dummy = download(node, "volume", "b")
+    return data + more_data, snapshots + more_snapshots
+
+
+def deploy_at_first_rename(node):
+    """Start a task on both volumes as soon as the directory of one is renamed."""
+    rename = Path.rename
+
+    def deploy_and_rename(source, target):
+        if source.name == "_data" and not node.containers:
+            node.start("deployed", "a", service="id")
+            node.start("deployed", "b", service="id")
+        rename(source, target)
+
+    node.monkeypatch.setattr(Path, "rename", deploy_and_rename)
+
+
+def test_a_volume_is_not_replaced_under_a_task_that_starts_after_the_first_check(node):
+    dummy, snapshots = two_downloads(node)
+    deploy_at_first_rename(node)
+    result = move(node, snapshots)
+    assert [files(node.data(name)) for name in "ab"] == [NEW, OLD]
+    assert "deployed still uses the data" in result["msg"]
+
+
+def test_a_volume_is_not_reverted_under_a_task_that_starts_after_the_first_check(node):
+    data, snapshots = two_downloads(node)
+    move(node, snapshots)
+    deploy_at_first_rename(node)
+    result = node.restore(state="reverted", data=data)
+    assert [files(node.data(name)) for name in "ab"] in ([OLD, NEW], [NEW, OLD])
+    assert "deployed still uses the data" in result["msg"]
+
+
+def test_no_volume_is_replaced_if_a_task_starts_on_one_during_the_download(node, monkeypatch):
+    fetch = node.copies._download
+
+    def deploy_and_fetch(*arguments):
+        node.start("writer", "b", service="id")
+        fetch(*arguments)
+
+    monkeypatch.setattr(node.copies, "_download", deploy_and_fetch)
+    node.add_volume("a", OLD)
+    node.add_volume("b", OLD)
+    snapshots = [node.copies.tree(volume(name), NEW) for name in "ab"]
+    assert "writer still uses the data" in node.restore(*snapshots, existing="set_aside")["msg"]
+    assert [files(node.data(name)) for name in "ab"] == [OLD, OLD]
+
+
+@pytest.mark.parametrize("used", ["a", "b"])
+def test_no_volume_is_reverted_while_one_is_in_use(node, used):
+    data, snapshots = two_downloads(node)
+    move(node, snapshots)
+    node.start("writer", used, service="id")
+    assert "writer still uses the data" in node.restore(state="reverted", data=data)["msg"]
+    assert [files(node.data(name)) for name in "ab"] == [NEW, NEW]

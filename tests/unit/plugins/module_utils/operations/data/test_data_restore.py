@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 import requests
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data import trees
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import read_lineages
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restore_records import RestoreRecords
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
@@ -319,3 +320,37 @@ def test_the_containerd_store_tries_to_pull_a_lost_digest_before_the_load(node, 
     image = stored.image(digests=[f"db@sha256:{'c' * 64}"], architecture="amd64")
     assert node.restore(images=[image])["images"] == ["db:1"]
     assert [word for call in docker.calls for word in call if word in ("pull", "load")] == verbs
+
+
+def test_a_restore_command_that_writes_nothing_replaces_nothing(node, stored, docker):
+    docker.add(IMAGE, "db:1")
+    node.add_volume("db", {"table": "current"})
+    result = node.restore(stored.dump(volume("db"), restore="wc -c"), existing="set_aside")
+    assert files(node.data("db")) == {"table": "current"}
+    assert "wrote nothing" in result["msg"]
+
+
+@pytest.mark.parametrize("content", [{"data": TREE, "more": "file"}, {"data": Link("elsewhere")}], ids=["two", "link"])
+def test_a_snapshot_of_another_shape_replaces_nothing(node, stored, content):
+    write(node.srv, content)
+    snapshot = stored._store(*content, cwd=node.srv)
+    node.add_volume("files", {"index": "current"})
+    result = node.restore(stored.tree(volume("files"), snapshot=snapshot), existing="set_aside")
+    assert files(node.data("files")) == {"index": "current"}
+    assert "does not contain only" in result["msg"]
+
+
+def test_an_inner_mount_without_room_for_its_part_keeps_its_data(node, stored, monkeypatch):
+    node.mount(node.srv / "db", {"table": "current"})
+    monkeypatch.setattr(trees, "allocated_bytes", lambda *arguments: 1 << 60)
+    result = node.restore(stored.tree(bind(node.srv)), existing="set_aside")
+    assert files(node.srv) == {"db/table": "current"}
+    assert "Free space" in result["msg"]
+
+
+def test_a_file_does_not_replace_the_directory_between_two_inner_mounts(node, stored):
+    node.mount(node.srv / "db")
+    node.mount(node.srv / "db/table/disk", {"rows": "current"})
+    result = node.restore(stored.tree(bind(node.srv)), existing="set_aside")
+    assert files(node.srv) == {"db/table/disk/rows": "current"}
+    assert result["error_details"]["path"] == str(node.srv / "db/table")

@@ -223,3 +223,21 @@ def test_a_restored_volume_counts_as_data_once_it_is_mounted_or_was_backed_up(tm
     volumes = Volumes(engine, node.root)
     write_lineage(volumes, volumes.locate({"kind": "volume", "source": "saved"}), "1" * 24)
     assert [each.name for each in data_facts(engine, False, node.root).volumes] == ["mounted", "saved"]
+
+
+def test_a_new_volume_that_another_program_has_filled_is_kept(extract, node, monkeypatch):
+    def fill_and_rename(source, target):
+        if target.name == "_data":
+            write(target, {"theirs": "new"})
+        os.rename(source, target)
+
+    monkeypatch.setattr(Path, "rename", fill_and_rename)
+    assert extract(directory=None)["failed"]
+    assert files(node.root / "volumes/copy/_data") == {"theirs": "new"}
+
+
+def test_the_workspace_of_another_user_is_kept(extract, out, monkeypatch):
+    write(out, {".quorate-swarm-unfinished-x": {"half": "a"}})
+    monkeypatch.setattr(os, "geteuid", lambda: os.getuid() + 1)
+    extract()
+    assert sorted(os.listdir(out)) == [".quorate-swarm-unfinished-x", "copy"]

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import json
 import os
@@ -14,9 +15,10 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental.live_tree import LiveTree
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
 from ansible_collections.quorate.swarm.plugins.module_utils.data.undo_record import UndoRecord
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host import disk
 from ansible_collections.quorate.swarm.tests.unit import busy_tree
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
@@ -438,3 +440,82 @@ def test_an_undo_does_not_take_later_data_for_a_snapshot_that_cannot_be_read(sce
     finally:
         file.write_bytes(content)
     assert stored["id"][:8] in result["msg"] and files(scene.tree) == GOOD
+
+
+def test_nothing_is_overwritten_after_an_incomplete_undo_snapshot(scene, monkeypatch):
+    store = LiveTree.store_everything
+    gap = CopyFailed("run restic backup", "open ransom: input/output error", status=3)
+    monkeypatch.setattr(
+        LiveTree, "store_everything", lambda *arguments: dataclasses.replace(store(*arguments), gap=gap)
+    )
+    scene.back_up()
+    scene.damage()
+    result = scene.restore(wait_timeout=0)
+    assert files(scene.tree) == BAD
+    assert "open ransom" in result["msg"]
+
+
+def test_nothing_is_overwritten_under_a_container_that_starts_during_the_undo_snapshot(scene, monkeypatch):
+    store = LiveTree.store_everything
+
+    def deploy_and_store(*arguments):
+        scene.node.start("deployed", "media", service="id")
+        return store(*arguments)
+
+    monkeypatch.setattr(LiveTree, "store_everything", deploy_and_store)
+    scene.back_up()
+    scene.damage()
+    result = scene.restore(wait_timeout=0)
+    assert files(scene.tree) == BAD
+    assert "deployed still uses the data" in result["msg"]
+
+
+def test_no_undo_snapshot_is_taken_under_a_task_that_starts_after_the_first_check(scene, monkeypatch):
+    scene.back_up()
+    monkeypatch.setattr(DataRepository, "read_all", lambda *arguments: scene.node.start("writer", "media"))
+    monkeypatch.setattr(LiveTree, "store_everything", lambda *arguments: pytest.fail("a snapshot was taken"))
+    assert "writer still uses the data" in scene.restore(wait_timeout=0)["msg"]
+
+
+def test_an_undo_snapshot_with_unknown_exclusions_is_refused(scene, monkeypatch):
+    list_snapshots = DataRepository.snapshots_with
+    excludes = []
+
+    def with_other_excludes(*arguments):
+        listing = list_snapshots(*arguments)
+        for snapshot in listing.snapshots:
+            snapshot["excludes"] = excludes
+        return listing
+
+    scene.back_up()
+    scene.damage()
+    scene.restore()
+    monkeypatch.setattr(DataRepository, "snapshots_with", with_other_excludes)
+    assert "which paths it excludes" in scene.restore(undo=FIRST, undo_id=SECOND)["msg"]
+    excludes += ["/data/**/.quorate-swarm-*", "*.tmp"]
+    assert "which paths it excludes" in scene.restore(undo=FIRST, undo_id=SECOND)["msg"]
+    assert files(scene.tree) == GOOD
+
+
+def test_the_undo_record_of_a_newer_release_is_refused(tmp_path):
+    UndoRecord(FIRST, "digest").write(tmp_path)
+    (file,) = tmp_path.iterdir()
+    file.write_text(json.dumps({**json.loads(file.read_text()), "version": 99}))
+    with pytest.raises(Refused, match="a newer release"):
+        UndoRecord.read(tmp_path)
+
+
+def test_an_unreadable_undo_snapshot_does_not_count_as_missing(scene, monkeypatch):
+    list_snapshots = DataRepository.snapshots_with
+
+    def unreadable(*arguments):
+        return dataclasses.replace(list_snapshots(*arguments), snapshots=[], unreadable=["f" * 64], is_whole=False)
+
+    scene.back_up()
+    scene.damage()
+    scene.restore(state="saved")
+    break_off(monkeypatch, "restore", after=False)
+    assert scene.restore(state="moved")["failed"]
+    monkeypatch.setattr(DataRepository, "snapshots_with", unreadable)
+    assert "cannot read the snapshots" in scene.restore(undo_id=SECOND)["msg"]
+    assert "cannot read the snapshots" in scene.restore(undo=FIRST, undo_id=SECOND)["msg"]

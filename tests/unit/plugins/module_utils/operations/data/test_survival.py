@@ -14,6 +14,9 @@ import time
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data import identity, login_files
+from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import Volumes
+from ansible_collections.quorate.swarm.plugins.module_utils.data.workspace import Workspace
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup, swarm_storage_info
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
 from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Link, actions, bind, files, volume, write
@@ -288,3 +291,33 @@ def test_an_optional_copy_adds_what_is_missing_and_overwrites_nothing(site, data
     assert f"another version of {path}/orders," in str(site.recover(copy)["notes"])
     assert files(site.srv, everything=True) == {f"shop/{name}": text for name, text in {**BACKED_UP, **stock}.items()}
     assert not site.recover(copy)["changed"]
+
+
+@only_volumes
+def test_other_content_is_not_set_aside_under_a_standalone_container(site, data, copy):
+    site.lose_everything()
+    path = site.fill(data, STOCK)
+    site.start("editor", "shop")
+    (result,) = site.recover(copy, "set_aside", check=True)["data"]
+    assert "in use by editor" in result["problem"]
+    assert files(path) == STOCK
+
+
+def test_a_mounted_login_file_is_not_set_aside(site, monkeypatch):
+    keys = site.srv / ".ssh/authorized_keys"
+    write(keys, "former key")
+    snapshot = site.back_up(bind(keys))
+    site.lose_everything()
+    write(keys, "key of the new controller")
+    monkeypatch.setattr(login_files, "login_homes", lambda: {site.srv})
+    (result,) = site.recover(snapshot, "set_aside")["data"]
+    assert keys.read_text() == "key of the new controller"
+    assert "needs it to log in" in result["problem"]
+
+
+def test_a_backup_in_check_mode_removes_no_workspace(site):
+    site.add_volume("shop", BACKED_UP)
+    groups = [{"data": [{"kind": "volume", "source": "shop"}], "method": "live"}]
+    with Workspace.in_data_root(Volumes(Engine(), site.root), "backup", "shop").create_temporarily() as workspace:
+        assert not site.run_module(swarm_data_backup.main, groups=groups, check=True, **site.options).get("failed")
+        assert workspace.exists()

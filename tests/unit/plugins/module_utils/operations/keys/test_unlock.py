@@ -359,3 +359,11 @@ def test_check_mode_says_which_key_fits(host: FakeHost) -> None:
     numbers = {"managers": 3, "majority": 2, "reachable": None}
     assert result == expected(state="locked", quorum=numbers, steps=[])
     assert (asked(host), host.effects, host.tree()) == ([], [], before)
+
+
+def test_check_mode_does_not_restart_a_stuck_engine(host, monkeypatch):
+    monkeypatch.setattr(module, "require_startable", lambda seen: None)
+    Machine(host).held = True
+    host.unlocked = True
+    assert run(host, UNLOCK_KEY, restart_if_stuck=True, check=True, dead_man_timeout=180)["changed"]
+    assert "stop" not in host.effects

@@ -10,10 +10,18 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving import handover
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.hold import release_leftovers
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_handover, swarm_hold
-from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_service, managers
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
+    FakeSwarm,
+    api_info,
+    api_node,
+    api_service,
+    api_task,
+    managers,
+)
 from ansible_collections.quorate.swarm.tests.unit.fake_scheduler import FakeScheduler
 
 LABEL = "quorate.swarm.move"
@@ -271,3 +279,53 @@ def test_a_stop_of_the_engine_of_the_source_leaves_the_hold_to_the_move(swarm, u
     assert run_module(swarm_hold.main, node="w1", state="absent", force=force)["services"] == []
     assert swarm.db["Spec"]["TaskTemplate"]["Placement"] == {"Constraints": ["node.id==id-w1"]}
     assert swarm.take("returning", "returned", move=unpinned)["done"] and swarm.db["Spec"] == swarm.original
+
+
+@pytest.mark.parametrize("states", [["recorded"], ["recorded", "stopped"], ["recorded", "stopped", "verified"]])
+def test_a_maintenance_that_has_begun_meanwhile_halts_the_move(swarm, states):
+    swarm.take(*states[:-1])
+    before = copy.deepcopy([swarm.spec, swarm.db["Spec"]])
+    swarm.nodes["id-m1"]["Spec"]["Labels"]["quorate.swarm.maintenance"] = f"manager active {moment_text()} run"
+    assert "maint" in swarm.take(states[-1])["msg"]
+    assert [swarm.spec, swarm.db["Spec"]] == before
+
+
+def test_the_record_of_a_move_that_begins_at_the_same_moment_is_not_overwritten(swarm, monkeypatch):
+    update = Engine.update_swarm
+
+    def overtaken(*arguments, **options):
+        swarm.spec["Labels"][LABEL] = json.dumps({**MOVE, "id": "other"})
+        return update(*arguments, **options)
+
+    monkeypatch.setattr(Engine, "update_swarm", overtaken)
+    assert swarm.take("recorded")["error"] == "unsettled"
+    assert swarm.record["id"] == "other"
+
+
+def test_a_task_that_runs_on_the_target_after_the_wait_prevents_the_return(swarm, api):
+    swarm.scheduler.failing["db"] = "unhealthy"
+    assert swarm.take("recorded", "stopped", "verified", "started")["error"] == "update_failed"
+    late = {**api_task("db", "w2"), "Spec": swarm.db["Spec"]["TaskTemplate"]}
+    late["Status"]["Timestamp"] = late["CreatedAt"]
+    api.answers["/tasks"] = [200, [late]]
+    assert "the target has the current data" in swarm.take("returning")["msg"]
+
+
+def test_check_mode_fails_on_a_locked_manager(swarm):
+    swarm.scheduler.swarm.info = api_info(state="locked")
+    assert swarm.take("recorded", check=True)["error"] == "locked"
+
+
+def test_a_return_is_not_done_while_a_failing_service_could_leave_its_data(swarm, unpinned):
+    swarm.take("recorded", "stopped", "returning", move=unpinned)
+    swarm.scheduler.failing["db"] = "unhealthy"
+    assert swarm.take("returned", move=unpinned)["error"] == "update_failed"
+    assert swarm.record["phase"] != "done"
+
+
+def test_a_copy_is_not_accepted_for_a_service_that_was_deployed_with_another_volume(swarm):
+    swarm.take("recorded", "stopped")
+    swarm.original["TaskTemplate"]["ContainerSpec"]["Mounts"][0]["Source"] = "other"
+    swarm.deploy(swarm.original)
+    assert "since the plan was made" in swarm.take("verified")["msg"]
+    assert swarm.record["phase"] == "stopped"

@@ -8,15 +8,16 @@ from __future__ import annotations
 import itertools
 import os
 import shutil
+from unittest.mock import Mock
 
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data import trees
-from ansible_collections.quorate.swarm.plugins.module_utils.data.move_staging import SourceStaging
+from ansible_collections.quorate.swarm.plugins.module_utils.data.move_staging import MoveStaging, SourceStaging
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving import passes
-from ansible_collections.quorate.swarm.plugins.module_utils.transfer import session
+from ansible_collections.quorate.swarm.plugins.module_utils.transfer import rsync, session
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_move
-from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, bind, files, volume, write
+from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Killed, bind, files, volume, write
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
 pytestmark = needs("rsync")
@@ -348,3 +349,91 @@ def test_a_source_that_is_given_up_leaves_no_volume_that_could_pass_for_its_data
     shutil.rmtree(ends.aside(ends.step("source", "vacated")))
     ends.step("source", "reinstated", skip_lost=True)
     assert "old" not in ends.volumes
+
+
+def test_content_that_appears_on_the_target_during_the_copy_is_not_displaced(ends):
+    ends.plan("directory")
+    ends.transfer()
+    write(ends.new, {"z": "appeared"})
+    result = ends.attempt("target", "placed")
+    assert files(ends.new) == {"z": "appeared"}
+    assert "already has content" in result["msg"]
+
+
+def test_a_target_that_a_container_uses_is_refused(ends):
+    ends.plan("volume")
+    ends.add_volume("new")
+    ends.start("writer", "new")
+    assert "writer still uses the data" in ends.attempt("target", "prepared")["msg"]
+
+
+def test_a_target_that_is_a_mounted_file_is_refused(ends):
+    ends.plan("directory")
+    ends.mount(ends.new, "mounted")
+    ends.move["data"][0]["target_mount"] = str(ends.new)
+    assert "a file is mounted" in ends.attempt("target", "prepared", existing="set_aside")["msg"]
+
+
+def test_a_source_that_gains_a_mount_during_the_copy_is_not_vacated(ends):
+    ends.plan("directory")
+    ends.connect()
+    ends.mount(ends.old / "b")
+    assert "mounted inside it" in ends.attempt("source", "vacated")["msg"]
+    assert files(ends.old) == CONTENT
+
+
+@pytest.mark.parametrize(("end", "state"), [("source", "vacated"), ("target", "connected"), ("target", "copied")])
+def test_a_node_without_a_session_takes_no_step(ends, end, state):
+    ends.plan("directory")
+    ends.route = {"address": "127.0.0.2", "port": 0}
+    assert "Could not continue the" in ends.attempt(end, state, peer="certificate", origins=[])["msg"]
+    assert files(ends.old) == CONTENT
+
+
+@pytest.mark.parametrize(("end", "state"), [("source", "inspected"), ("target", "withdrawn")])
+def test_an_unmounted_disk_counts_as_neither_lost_nor_withdrawn(ends, end, state):
+    ends.plan("mount point")
+    ends.mounts.clear()
+    result = ends.attempt(end, state)
+    assert result["error"] == "refused" and "mount" in result["msg"]
+
+
+def test_data_is_not_withdrawn_under_a_container(ends):
+    ends.plan("volume")
+    ends.transfer()
+    ends.step("target", "placed")
+    ends.start("writer", "new")
+    assert "writer still uses the data" in ends.attempt("target", "withdrawn")["msg"]
+    assert files(ends.new) == CONTENT
+
+
+def test_content_without_records_is_not_reported_as_withdrawn(ends):
+    ends.plan("directory")
+    write(ends.new, {"late": "accepted"})
+    assert "may have the newest data" in ends.attempt("target", "withdrawn")["msg"]
+
+
+def test_a_withdrawal_keeps_an_empty_volume_that_the_move_did_not_create(ends):
+    ends.plan("volume")
+    ends.add_volume("new")
+    ends.step("target", "prepared")
+    ends.step("target", "withdrawn")
+    assert "new" in ends.volumes
+
+
+def test_the_cleanup_keeps_the_writes_that_an_interrupted_withdrawal_took_out(ends, monkeypatch):
+    ends.plan("directory")
+    ends.transfer()
+    ends.step("target", "placed")
+    write(ends.new / "late", "accepted")
+    with monkeypatch.context() as patch, pytest.raises(Killed):
+        patch.setattr(MoveStaging, "_keep_content", Mock(side_effect=Killed))
+        ends.attempt("target", "withdrawn")
+    ends.step("target", "cleaned")
+    assert [file.read_text() for file in ends.srv.rglob("late")] == ["accepted"]
+
+
+def test_the_inspection_finds_that_rsync_is_missing(ends, monkeypatch):
+    ends.plan("directory")
+    monkeypatch.setattr(rsync, "find_program", lambda name: None)
+    assert "rsync" in ends.attempt("source", "inspected")["msg"]

@@ -61,3 +61,9 @@ def test_of_two_runs_that_begin_together_the_later_one_sees_the_stop_of_the_earl
     swarm.lag = 0
     assert run_module(swarm_maintenance.main, node="m2", state="begun")["error"] == "refused"
     assert swarm.nodes["id-m2"]["Spec"]["Availability"] == "active"
+
+
+def test_a_cold_backup_is_refused_while_a_move_has_stopped_a_service(swarm, run_module):
+    labels = {"quorate.swarm.restoring": '{"version":1,"point":"move-1","nodes":[]}'}
+    swarm.services = [{**api_service("db", labels=labels), "UpdatedAt": moment_text()}]
+    assert "move_data has stopped db" in run_module(swarm_backup.main, method="cold")["msg"]

@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import bring_back as operation
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.placer import PAUSED
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import Lookup, PastTask
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
@@ -367,3 +368,18 @@ def test_a_service_that_was_failing_does_not_fail_its_stack(bring_back, store, s
     store.doing["id-web"], scheduler.failing["web"] = Activity.FAILING, "exit 1"
     result = bring_back(objects=["stack/shop"])
     assert not result.get("failed") and result["objects"][0]["was_failing"]
+
+
+def test_check_mode_resumes_no_node(bring_back, store, scheduler, api):
+    store.add_service(api_service("web"))
+    scheduler.swarm.nodes["id-w1"]["Spec"].update(Availability="pause", Labels={PAUSED: "true"})
+    assert bring_back(objects=["service/web"], check=True)["resumed_nodes"] == ["w1"]
+    assert not api.asked("POST")
+
+
+def test_a_plugin_service_is_refused_without_experimental_features(bring_back, store, api):
+    service = api_service("plug")
+    service["Spec"]["TaskTemplate"] = {"Runtime": "plugin", "PluginSpec": {"Name": "plug", "Remote": "plug:1"}}
+    store.add_service(service)
+    assert "is a plugin service" in bring_back(objects=["service/plug"])["msg"]
+    assert not api.asked("POST")

@@ -766,3 +766,11 @@ def test_a_manager_that_stays_down_is_restarted_and_not_rolled_back(world):
     world.host.api.answers["/nodes"] = down_until_the_second_start
     world.make()
     assert world.effects == [*UP, "arm", "stop", "start", "disarm"]
+
+
+def test_no_new_cluster_is_forced_on_an_engine_that_restarts_with_another_data_root(world, tmp_path):
+    world.host.mounts = False
+    world.host.state.before["swap"] = lambda: setattr(world.host, "root_dir", tmp_path / "elsewhere")
+    with pytest.raises(Refused, match="elsewhere"):
+        world.make()
+    assert "force new cluster" not in world.effects

@@ -26,6 +26,7 @@ from cryptography import x509
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.host import disk
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
@@ -36,6 +37,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair im
     repair,
     trial,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.files import issue_certificate
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.protection import settle_interrupted_swap
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.stored import StoredState
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair.worker_identity import identity_of
@@ -379,3 +381,45 @@ def test_an_expired_root_ca_without_its_key_is_refused(expired, run, monkeypatch
     )
     with pytest.raises(Refused, match="root CA has expired, and only the external"):
         run(expired[0], "manager", check=False)
+
+
+def test_a_repair_without_room_for_a_copy_is_refused(nodes, run, monkeypatch):
+    (nodes[0] / CERTIFICATE).unlink()
+    before = files(nodes[0].parent)
+    monkeypatch.setattr(disk, "room", lambda place: 0)
+    with pytest.raises(Refused, match="no room for a copy"):
+        run(nodes[0], check=False)
+    assert files(nodes[0].parent) == before
+
+
+def test_a_worker_is_not_repaired_without_its_new_identity(nodes, run):
+    (nodes[1] / CERTIFICATE).unlink()
+    before = files(nodes[1].parent)
+    with pytest.raises(Refused, match="needs worker_identity"):
+        run(nodes[1], check=False)
+    assert files(nodes[1].parent) == before
+
+
+def test_a_running_manager_with_a_damaged_log_is_not_to_be_restarted(nodes, run):
+    garble(nodes[0], 20000)
+    with pytest.raises(Refused, match="Do not restart the engine"):
+        run(nodes[0], "manager", check=False)
+
+
+@pytest.mark.parametrize("preview", [False, True])
+def test_no_new_cluster_is_forced_on_a_state_that_cannot_be_replaced(nodes, run, monkeypatch, preview):
+    monkeypatch.setattr(alone.RepairAlone, "replacement_checks", lambda self: [self.state.require_renamable])
+    garble(nodes[0], 20000)
+    nodes[0].rename(nodes[0].with_name("disk"))
+    nodes[0].symlink_to("disk")
+    with pytest.raises(Refused, match="cannot be renamed"):
+        run(nodes[0], check=False, preview=preview, wait_timeout=1)
+
+
+def test_no_certificate_is_issued_for_an_external_ca(nodes):
+    stored = StoredState(nodes[0], ())
+    external = SimpleNamespace(
+        cluster=dataclasses.replace(stored.cluster, root_ca_key=b""), cluster_object=stored.cluster_object
+    )
+    with pytest.raises(Refused, match="external certificate authority"):
+        issue_certificate(external, "n" * 25, "manager", stored.public_key)

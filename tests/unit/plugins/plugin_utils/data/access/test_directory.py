@@ -274,3 +274,12 @@ def test_the_reserve_is_given_up_before_the_disk_is_entirely_full(small):
     fill(small, leaving=MIB // 2)
     with directory.make_room_for_removal(small.path):
         assert not (small.path / "reserve").exists()
+
+
+def test_a_lock_from_before_the_failed_upload_stays(site):
+    restic = SimpleNamespace(read=lambda command: b'{"exclusive": false, "hostname": "another-host"}')
+    with directory.register_upload(site.path):
+        lock = site.leave("locks", b"what was being written")
+    os.utime(lock, (0, 0))
+    directory.tidy(site.path, lambda: restic)
+    assert lock.exists()

@@ -115,3 +115,12 @@ def test_nothing_runs_if_the_connection_has_ended(configuration):
         AnsibleConnectionFailure, match="could not forward a port: Control socket"
     ), forward.forward_port(Connection(ssh_args=configuration), 8000):
         pytest.fail("the task has run")
+
+
+def test_closing_a_relay_removes_no_other_directory(tmp_path, monkeypatch):
+    monkeypatch.setattr(forward, "_socket_parent", lambda: str(tmp_path))
+    monkeypatch.setattr(forward, "_request", lambda *arguments: None)
+    for name in ("quorate-ssh-a1", "other"):
+        (tmp_path / name).mkdir()
+        forward.close_relay(None, name)
+    assert [path.name for path in tmp_path.iterdir()] == ["other"]

@@ -5,12 +5,17 @@
 
 from __future__ import annotations
 
+import dataclasses
 import random
+from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning, retention
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.tests.unit.data_history import History
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app
 
@@ -282,3 +287,45 @@ def test_a_point_that_cannot_be_read_hides_no_warning_about_a_last_copy(swarm):
     first, second = pruning.remove_points(swarm.catalog(), [whole, damaged], [], check_mode=True).last_copies
     assert first.startswith(f"{damaged} may have last copies")
     assert second.startswith(f"{whole} has the last copy of") and "volume db of w1" in second
+
+
+def test_retention_does_not_count_the_points_of_another_swarm(swarm):
+    back_up(swarm, 2, keep=LAST_2)
+    older, new = sorted(swarm.catalog().listed(), key=lambda point: point.id)
+    foreign = dataclasses.replace(older, cluster_id="green")
+    assert retention.Series.of([older, foreign], new, LAST_2, takes_all=True).own == [older]
+
+
+def test_data_whose_point_id_has_no_date_is_never_overdue(swarm):
+    swarm.back_up()
+    (new,) = swarm.catalog().listed()
+    assert retention.is_overdue("20000101T000000Z", new)
+    assert not retention.is_overdue("made-by-hand", new)
+
+
+def test_nothing_is_removed_after_a_failed_check_of_the_repository(swarm, monkeypatch):
+    older = back_up(swarm, 2, keep=LAST_2)
+    monkeypatch.setattr(DamageCheck, "check", Mock(side_effect=CopyFailed("run restic check", "connection reset")))
+    stored = swarm.back_up(keep=LAST_2)
+    assert swarm.ids() == [*older, stored.point.id]
+    assert stored.is_retention_postponed
+
+
+def test_a_point_with_a_lost_pack_does_not_count_as_a_copy(swarm):
+    sound, damaged = back_up(swarm, 2)
+    catalog = swarm.catalog()
+    listing = catalog.read_listing("blue")
+    judgement = Judgement(damaged={damaged: swarm.read(damaged).snapshots})
+    counted = pruning.SoundPoints(catalog, listing, listing.points, judgement)
+    assert [point.id for point in counted.contents] == [sound]
+
+
+def test_without_rules_not_even_abandoned_data_is_removed(swarm, monkeypatch):
+    with monkeypatch.context() as patch, pytest.raises(CopyFailed):
+        patch.setattr(Catalog, "write", Mock(side_effect=CopyFailed("run restic backup", "connection reset")))
+        swarm.back_up()
+    abandoned = set(swarm.volumes.stored)
+    monkeypatch.setattr(retention, "is_overdue", lambda identifier, new: True)
+    swarm.back_up()
+    assert abandoned <= set(swarm.volumes.stored)
+    assert "Removed the data of unfinished backups" in lines(swarm.back_up(keep=LAST_2))

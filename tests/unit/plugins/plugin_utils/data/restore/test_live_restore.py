@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import LiveRestore, ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, copy_of, data_play, point_of, swarm_of, use
+from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE
 
 DB = copy_of("db", "w1", use("db", "db", 1))
 PER_SLOT = "q{{.Task.Slot}}"
@@ -132,3 +133,17 @@ def test_storage_that_is_declared_shared_is_swapped_by_one_node_with_all_its_use
     with pytest.raises(Refused, match=r"w1 would replace it at the same time.*restore_data_nodes=id-w2=none"):
         restore(copies, web, swarm_shared_volumes=[declared])
     assert outcome(copies[:1], web, swarm_shared_volumes=[declared]) == (["/mnt/media@w1"], {"web": ["w1", "w2"]})
+
+
+def test_data_does_not_follow_a_task_to_a_silent_host():
+    play = data_play(app("db", "db", on=["w2"]))
+    play.task_results["info"]["w2"] = UNREACHABLE
+    point = point_of(DB)
+    with pytest.raises(Refused, match="db is used on w2, but"):
+        LiveRestore(swarm_of(play), point, [DB], Succession.of(point.nodes, play.infos, {}, "restore_data_nodes"))
+
+
+def test_a_service_is_not_stopped_if_no_node_could_start_its_empty_task():
+    queue = app("queue", PER_SLOT, on=["", "w2"], constraints=["node.labels.disk==none"])
+    with pytest.raises(Refused, match=r"task queue\.1 would have to start too"):
+        restore(QUEUES[1:], queue, swarm_allow_empty_volumes=True)

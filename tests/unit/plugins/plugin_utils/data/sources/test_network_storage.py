@@ -168,3 +168,14 @@ def test_no_task_follows_it_to_the_node_that_restores_it():
 def test_an_unsafe_restore_is_refused(options, cause):
     with pytest.raises(Refused, match=cause):
         restore(app("web", "media", on=["w1", "m1"]), **options)
+
+
+def test_two_copies_of_one_name_on_different_servers_are_not_restored_together():
+    wanted = [COPY, dataclasses.replace(COPY, node_id="id-w2")]
+    with pytest.raises(Refused, match="may be the same network storage"):
+        restore(
+            app("web", "media", on=["w1", "w2"]),
+            wanted=wanted,
+            nodes={"w1": "w1", "w2": "w2"},
+            remotes={"w2": {"media": "/other"}},
+        )

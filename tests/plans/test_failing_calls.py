@@ -76,6 +76,7 @@ def test_every_playbook_has_a_request_or_only_reports() -> None:
         ("maintain", "swarm_info", "b1"),
         ("maintain-outdated_engines", "swarm_plan backup", "m1"),
         ("maintain-outdated_engines", "swarm_maintenance begun", "m1"),
+        ("move_manager-only_manager", "swarm_info", "m1"),
         ("rejoin_manager", "swarm_node worker", "m1"),
         ("remove_node-running_manager", "swarm_node worker", "m1"),
         ("repair", "preview swarm_repair", "m3"),

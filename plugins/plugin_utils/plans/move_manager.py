@@ -37,6 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint, with_their_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import single_manager_move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, silent_workers
 
 
 def _subject(play: Play) -> list[str]:
@@ -59,6 +60,7 @@ class SelectionPlan(Plan):
     alone: dict[str, single_manager_move.LoneMove] = dataclasses.field(
         default_factory=dict
     )  #: the only managers of their swarms
+    unchecked: list[str] = dataclasses.field(default_factory=list)  #: an error for each manager that may need a move
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -140,10 +142,23 @@ def plan(play: Play) -> SelectionPlan:
         intents.append("Its tasks will stop meanwhile." if len(intents) == 1 else "Their tasks will stop meanwhile.")
     unmoved = [host for host in named if host not in (*result.moves, *result.alone)]
     result.lines += [f"{host} already has its Raft address, so there is nothing to do" for host in unmoved]
-    if not intents and not named:
+    result.unchecked = [] if named else _unchecked(play)
+    if not intents and not named and not result.unchecked:
         result.lines.append("Every manager already has its Raft address, so there is nothing to do")
     result.intent = " ".join(intents)
     return result
+
+
+def _unchecked(play: Play) -> list[str]:
+    """Name the managers that have not answered, unless their swarm reaches them or they are declared lost."""
+    infos = _participants(play)
+    reachable = {place for info in infos.values() for node in info.nodes if node.is_reachable for place in node.places}
+    remedy = "Repair the host and run again, or list it in move_manager_lost_managers"
+    return [
+        f"Could not check the address of {host}: {info.why}. {remedy}."
+        for host, info in infos.items()
+        if host in play.hosts and info.is_silent and info.aliases.isdisjoint(reachable)
+    ]
 
 
 def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[str]:
@@ -167,13 +182,15 @@ def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[st
         "__swarm_unparked",
         "__swarm_outage_released",
         "__move_manager_moved",
-    ]
+    ],
+    ignored=["__swarm_later"],
 )
 def verify_alone(play: Play) -> Plan:
     """The report of roles/move_manager/tasks/alone.yml."""
     moved = single_manager_move.report(play)
     holds = hold_report(play)
-    return Plan(lines=[*moved.lines, *holds.lines], failures=[*moved.failures, *holds.failures])
+    silent = silent_workers(play, final_view(play).nodes)
+    return Plan(lines=[*moved.lines, *silent, *holds.lines], failures=[*moved.failures, *holds.failures])
 
 
 @PLANNER.phase(required=["__swarm_moving", "__swarm_info"], ignored=["__swarm_later"])

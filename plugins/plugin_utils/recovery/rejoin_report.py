@@ -71,7 +71,7 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
     if absent.unrelated:
         report.lines.append(warning(f"not joined, because they are in another swarm: {abridged(absent.unrelated)}"))
     lines, report.failures = joining.outcome(play)
-    report.lines += [*lines, *parking.report_lines(play), *_stopped_lines(play), *_silent_workers(play, swarm.nodes)]
+    report.lines += [*lines, *parking.report_lines(play), *_stopped_lines(play), *silent_workers(play, swarm.nodes)]
     holds = hold_report(play)
     report.lines += holds.lines
     report.failures += holds.failures
@@ -102,7 +102,7 @@ def _stopped_lines(play: Play) -> list[str]:
     ]
 
 
-def _silent_workers(play: Play, nodes: t.Sequence[Node]) -> list[str]:
+def silent_workers(play: Play, nodes: t.Sequence[Node]) -> list[str]:
     """Warn of each worker that stays down because its host could not be inspected. It may be lost for good."""
     down = {place for node in nodes if node.state == "down" for place in node.places}
     ready = {place for node in nodes if node.state == "ready" for place in node.places}

@@ -92,3 +92,9 @@
     __swarm_operation: move_manager
     __swarm_first_info: __move_manager_info
   when: __move_manager_plan.alone | length + __move_manager_plan.moves | length > 0
+
+- name: Fail when any manager could not be checked
+  ansible.builtin.fail:
+    msg: "{{ __move_manager_plan.unchecked | join('\n') }}"
+  when: __move_manager_plan.unchecked | length > 0
+  run_once: true

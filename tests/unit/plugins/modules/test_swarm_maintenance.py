@@ -239,3 +239,18 @@ def test_a_node_is_not_drained_if_its_database_cannot_be_held_there(run_module, 
 def test_a_maintenance_does_not_begin_through_a_locked_manager(run_module, swarm):
     swarm.info = api_info(state="locked")
     assert run_module(swarm_maintenance.main, node="w1", state="begun")["error"] == "locked"
+
+
+def test_a_maintenance_does_not_end_through_a_manager_that_locks_meanwhile(run_module, swarm, monkeypatch):
+    survey = maintenance.survey
+
+    def survey_and_lock(*arguments, **options):
+        found = survey(*arguments, **options)
+        swarm.info = api_info(state="locked")
+        return found
+
+    run_module(swarm_maintenance.main, node="w1", state="begun")
+    monkeypatch.setattr(maintenance, "survey", survey_and_lock)
+    result = run_module(swarm_maintenance.main, node="w1", state="ended")
+    assert spec(swarm, "w1")["Availability"] == "drain"
+    assert result["error"] == "locked"

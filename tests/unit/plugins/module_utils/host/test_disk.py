@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host import disk as module
 
 
@@ -35,3 +37,12 @@ def test_the_directory_is_written_after_the_file_has_its_name(tmp_path: Path, mo
     monkeypatch.setattr(module, "sync_directory", lambda directory: seen.append((directory, path.read_bytes())))
     module.replace_file(path, b"new")
     assert seen == [(tmp_path, b"new")]
+
+
+def test_work_stops_when_only_the_reserve_is_free(tmp_path, monkeypatch):
+    usage = SimpleNamespace(free=(256 << 20) + 1)
+    monkeypatch.setattr("shutil.disk_usage", lambda place: usage)
+    module.require_reserve(tmp_path, attempted="copy")
+    usage.free -= 1
+    with pytest.raises(Refused, match="fell to the reserve"):
+        module.require_reserve(tmp_path, attempted="copy")

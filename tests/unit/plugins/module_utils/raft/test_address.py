@@ -161,3 +161,11 @@ def test_a_large_snapshot_is_never_in_memory(tmp_path: Path) -> None:
     box = Region.of(snapshot.path.read_bytes()[slice(*snapshot.sealed)])
     plain = SecretBox(keys._keys[-1]).decrypt(box.part(2).octets(), box.part(3).octets())
     assert plain.endswith(padding) and NEW.encode() in plain[: -len(padding)]
+
+
+def test_a_snapshot_without_managers_is_refused(tmp_path):
+    state = real_states.lay_out("28.5-snapshot", tmp_path)
+    keys = keys_of(state)
+    reseal(newest_snapshot(state.path), keys, lambda plain: [Region.of(bytes_field(3, plain.part(3).octets()))])
+    with pytest.raises(BadArchive, match="it lists no managers"):
+        change_address(state.path, keys, NEW)

@@ -1242,3 +1242,10 @@ def test_a_copy_of_another_manager_is_not_archived(world):
     with pytest.raises(SwarmError, match="belongs to node id-m3"):
         world.make()
     assert world.archives() == []
+
+
+def test_a_lost_quorum_is_reported_without_waiting_for_the_swarm_to_settle(world, clock):
+    lose_quorum(world)
+    began = clock.now
+    refused(world, QuorumLost, wait_timeout=600)
+    assert clock.now - began < 600

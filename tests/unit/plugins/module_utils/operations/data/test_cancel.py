@@ -241,3 +241,15 @@ def test_no_volume_is_reverted_while_one_is_in_use(node, used):
     node.start("writer", used, service="id")
     assert "writer still uses the data" in node.restore(state="reverted", data=data)["msg"]
     assert [files(node.data(name)) for name in "ab"] == [NEW, NEW]
+
+
+def test_a_revert_keeps_the_aside_volume_while_it_has_files(node):
+    node.add_volume("db", OLD)
+    node.mount(node.data("db") / "disk")
+    snapshot = node.copies.tree(volume("db"), NEW)
+    node.restore(snapshot, state="downloaded", existing="set_aside")
+    aside = node.data(move(node, [snapshot])["data"][0]["set_aside"])
+    write(aside, {"disk/file": "cannot return past the mount"})
+    cancel(node, [volume("db")])
+    assert files(node.data("db")) == OLD
+    assert files(aside) == {"disk/file": "cannot return past the mount"}

@@ -354,3 +354,10 @@ def test_a_file_does_not_replace_the_directory_between_two_inner_mounts(node, st
     result = node.restore(stored.tree(bind(node.srv)), existing="set_aside")
     assert files(node.srv) == {"db/table/disk/rows": "current"}
     assert result["error_details"]["path"] == str(node.srv / "db/table")
+
+
+def test_no_restore_command_is_started_after_its_image_failed_to_load(node, stored, docker):
+    image = stored.image(size=len(IMAGE.archive) + 1)
+    result = node.restore(stored.dump(volume("db")), images=[image], keep_going=True)
+    assert not any("run" in call for call in docker.calls)
+    assert "connection refused" in result["data"][0]["problem"]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import errno
 import itertools
+import shutil
 from pathlib import Path
 
 import pytest
@@ -131,3 +132,17 @@ def test_other_clients_see_no_empty_directory_during_the_download(node):
     snapshot = node.copies.tree(bind(node.srv / "x", network=True), NEW)
     assert actions(node.restore(snapshot, state="downloaded", existing="set_aside")) == ["restored"]
     assert not (node.srv / "x").exists()
+
+
+def test_a_dump_for_a_share_needs_room_in_the_data_root_too(node, monkeypatch):
+    usage = shutil.disk_usage(node.root)
+    monkeypatch.setattr(
+        shutil,
+        "disk_usage",
+        lambda place: usage._replace(free=1 << (30 if Path(place).is_relative_to(node.root) else 40)),
+    )
+    snapshot = node.copies.dump((MEDIA, NEW))
+    snapshot["data"][0]["allocated"] = 2 << 30
+    result = node.restore(snapshot, existing="set_aside")
+    assert files(node.share) == OLD
+    assert "MiB are needed" in result["msg"]

@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data import identity
 from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import Volumes
 from ansible_collections.quorate.swarm.plugins.module_utils.data.workspace import Workspace
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survival import SurvivalProofs
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup, swarm_storage_info
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
 from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Link, actions, bind, files, volume, write
@@ -321,3 +322,18 @@ def test_a_backup_in_check_mode_removes_no_workspace(site):
     with Workspace.in_data_root(Volumes(Engine(), site.root), "backup", "shop").create_temporarily() as workspace:
         assert not site.run_module(swarm_data_backup.main, groups=groups, check=True, **site.options).get("failed")
         assert workspace.exists()
+
+
+@only_volumes
+def test_surviving_data_that_is_emptied_after_its_proof_is_not_restored(site, copy, monkeypatch):
+    find = SurvivalProofs.find
+
+    def find_and_empty(*arguments, **options):
+        proof = find(*arguments, **options)
+        shutil.rmtree(site.data("shop"))
+        site.data("shop").mkdir()
+        return proof
+
+    monkeypatch.setattr(SurvivalProofs, "find", find_and_empty)
+    assert actions(site.recover(copy)) == ["kept"]
+    assert files(site.data("shop")) == {}

@@ -173,3 +173,10 @@ def test_what_to_do_is_said_when_it_cannot_be_promoted_again(api: FakeApi) -> No
     with pytest.raises(Unsettled, match="could not be promoted again: .*docker node promote id-m1") as caught:
         hand_over(Engine(), node_of(swarm, "m1"), timeout=10)
     assert caught.value.details["node_id"] == "id-m1"
+
+
+def test_a_removal_fails_if_the_node_stays_in_the_list(api):
+    swarm = FakeSwarm([*managers(3), api_node("w1")]).install(api)
+    api.answers["DELETE /nodes/id-w1"] = [200, {}]
+    with pytest.raises(TimedOut, match="confirm the change of w1"):
+        module.remove_node(Engine(), node_of(swarm, "w1"), demote=False, force=True, timeout=10)

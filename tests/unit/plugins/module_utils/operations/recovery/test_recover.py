@@ -36,7 +36,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.snapshot import newest_snapshot_index
 from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery
-from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
+from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates, node_keys
 from ansible_collections.quorate.swarm.tests.unit.controller import as_json
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import NO_DECISION, FakeApi, in_turn
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
@@ -774,3 +774,15 @@ def test_no_new_cluster_is_forced_on_an_engine_that_restarts_with_another_data_r
     with pytest.raises(Refused, match="elsewhere"):
         world.make()
     assert "force new cluster" not in world.effects
+
+
+def test_a_manager_that_became_a_worker_before_the_stop_keeps_its_state(world, monkeypatch):
+    describe = certificates.describe
+
+    def as_worker(content):
+        return dataclasses.replace(describe(content), role="worker")
+
+    world.host.state.before["copy"] = lambda: monkeypatch.setattr(certificates, "describe", as_worker)
+    with pytest.raises(BadArchive, match="belongs to a worker"):
+        world.make()
+    assert "swap" not in world.effects

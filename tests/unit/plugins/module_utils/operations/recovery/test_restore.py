@@ -1075,3 +1075,13 @@ def test_signals_do_not_interrupt_between_stop_and_proof(world: World, monkeypat
     finally:
         signal.signal(signal.SIGTERM, held)
     assert world.effects == DONE
+
+
+def test_no_manager_is_probed_for_a_sealed_archive_that_names_no_swarm(autolocked):
+    repack(
+        autolocked,
+        lambda contents: (contents / "swarm/certificates/swarm-node.crt").write_text("damaged"),
+        manifest=False,
+    )
+    refused(autolocked, WrongKey, allow_missing_manifest=True)
+    assert autolocked.asked == []

@@ -79,3 +79,11 @@ def test_only_the_user_removes_undo_data_or_gives_an_upload_up(swarm, monkeypatc
     assert undo not in swarm.volumes.stored and run in warning and "prune" not in swarm.volumes.verbs
     pruning.remove_points(swarm.catalog(), [run], [], check_mode=False)
     assert "prune" in swarm.volumes.verbs
+
+
+@pytest.mark.parametrize(("added", "has_removed"), [(10**9, False), (0, True)])
+def test_neither_a_large_change_nor_a_removal_alone_prunes(swarm, monkeypatch, added, has_removed):
+    monkeypatch.setattr(Catalog, "free_bytes", lambda catalog: 10**12)
+    point = dataclasses.replace(swarm.back_up().point, added=added)
+    reclaiming.reclaim_if_due(swarm.catalog(), Notes(), point, has_removed=has_removed)
+    assert "prune" not in swarm.volumes.verbs

@@ -15,5 +15,6 @@ bugfixes:
     repair - refuse if a host becomes unreachable during its diagnosis. The swarm could be rebuilt from a less complete
     raft store.
   - remove_points - warn if a record of damage or verifications cannot be read, because it may hide a last good copy.
+  - renew_trust - the verification fails with the cause if no host of a swarm answers after the renewal.
   - move_manager - fail if a manager that may need a move does not answer, instead of reporting nothing to do.
   - bring_nodes_back, move_manager, recover_quorum, restore - warn of a worker that does not answer and stays down.

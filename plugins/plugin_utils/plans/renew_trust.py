@@ -114,7 +114,12 @@ def plan(play: Play) -> RenewalPlan:
 def prove(play: Play) -> Plan:
     """Verify that every node certificate and both join tokens belong to the current root CA."""
     result = Plan()
-    for swarm in swarms_of(play.host_infos("now")):
+    infos = play.host_infos("now")
+    swarms = swarms_of(infos)
+    for host, problem in strays(infos, swarms).items():
+        if problem and host in play.outcomes("made", CaResult):
+            result.failures.append(f"{host}: {problem}. Fix this, then run again.")
+    for swarm in swarms:
         problems = "; ".join(_verification_problems(play.outcomes("made", CaResult), swarm))
         if problems:
             result.failures.append(f"swarm {swarm.cluster_id}: {problems}. Fix this, then run again.")

@@ -62,7 +62,7 @@ REQUIRED = (
 )
 #: The cases in which staging fails, also on its own.
 STAGING_FAILS = ("backup_data-staging_lacks_an_image", "backup-staging_is_refused", "maintain-no_outage_of_staging")
-#: The cases that docs/integration/many_swarms.md excludes from joint runs. These must refuse, and leave production as it is.
+#: The cases that docs/integration/many_swarms.md excludes from joint runs.
 NEED_A_LIMIT = ("drain_managers-moving", "rebalance-moving", "verify_backup-data")
 SAMPLE = ("backup", "rotate_unlock_key")
 
@@ -73,6 +73,8 @@ class TwoSwarms:
     def __init__(self, site: Site, monitors: Mapping[str, FakeMonitor]) -> None:
         self.site = site
         self.monitors = monitors
+        # A module that is not simulated must not find the engine of this machine.
+        site.environment["DOCKER_HOST"] = f"unix://{site.world.folder}/absent.sock"
         self._add_staging()
 
     def _add_staging(self) -> None:
@@ -203,6 +205,7 @@ def test_every_setting_differs_between_the_swarms_or_has_a_reason() -> None:
     [
         pytest.param(case, marks=pytest.mark.slow if case in SAMPLE else pytest.mark.thorough)
         for case in (*ON_EVERY_SWARM, *VARIANTS, *(f"{playbook}-defaults" for playbook in WITH_OPTIONAL_STEPS))
+        if case not in NEED_A_LIMIT
     ],
 )
 def test_each_swarm_gets_what_a_limited_run_does(request: pytest.FixtureRequest, case: str) -> None:
@@ -216,7 +219,6 @@ def test_each_swarm_gets_what_a_limited_run_does(request: pytest.FixtureRequest,
     if variant in ("exposed", "remedy"):
         site.world.stop("m3")
     start = Checkpoint(site, case)
-    before = swarms.record(playbook, {}, ())
 
     limited = swarms.record(playbook, ON_EVERY_SWARM[playbook], GROUPS)
     staging, production = limited.runs
@@ -226,12 +228,23 @@ def test_each_swarm_gets_what_a_limited_run_does(request: pytest.FixtureRequest,
 
     found = []
     for first, joint in swarms.joint_runs(start, playbook, ON_EVERY_SWARM[playbook]):
-        if case in NEED_A_LIMIT:
-            assert joint.runs[0].status and "--limit" in ending_of(joint.runs[0]), ending_of(joint.runs[0])
-            assert joint.facts[f"state of {RED}"] == before.facts[f"state of {RED}"]
-        else:
-            found += differences(limited, joint, first)
+        found += differences(limited, joint, first)
+    if variant == "remedy":  # a repair ends with a second check of every swarm
+        found = [line for line in found if not line.endswith(("b1: + swarm_unlock_key", "b1: + swarm_backup_info"))]
     assert not found, "\n".join(found)
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("case", NEED_A_LIMIT)
+def test_work_that_takes_only_one_swarm_asks_for_a_limit(backed_up_swarms: TwoSwarms, case: str) -> None:
+    playbook = case.partition("-")[0]
+    site = backed_up_swarms.site
+    backed_up_swarms.configure(VALUES | VARIANTS[case])
+    before = site.everything()
+    for first, joint in backed_up_swarms.joint_runs(Checkpoint(site, case), playbook, ON_EVERY_SWARM[playbook]):
+        (run,) = joint.runs
+        assert run.status and "--limit" in ending_of(run), f"{first} first: {ending_of(run)}"
+        assert site.everything() == before
 
 
 @pytest.mark.thorough

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import only_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
 PLANNER = Planner(subject=EACH_SWARM)
@@ -58,9 +59,10 @@ def _swarms(play: Play) -> t.Iterator[Swarm]:
             yield swarm
 
 
-@PLANNER.phase(required=["__rebalance_chosen"])
+@PLANNER.phase(required=["__rebalance_info", "__rebalance_chosen"])
 def move_request(play: Play) -> MoveRequest:
     """Request that the selected services are spread with their data. Only a manager knows the labels that select them."""
+    only_swarm(play, "move data")
     request = MoveRequest(minimum_moves=max(1, play.options_for(RebalanceOptions).minimum_moves))
     for outcome in play.outcomes("chosen", RebalanceResult).values():
         if outcome.value is None:

@@ -5,6 +5,14 @@
 - name: Inspect the swarm
   ansible.builtin.import_tasks: look.yml
 
+# From this plan on, all hosts have the settings of the node's swarm, and so agree on remove_node_move_data.
+- name: Find the node
+  quorate.swarm.swarm_plan:
+    operation: remove_node
+    phase: move_request
+  register: __swarm_move_request
+  run_once: true
+
 - name: Move local data first
   ansible.builtin.include_tasks: move_data.yml
   when: lookup('quorate.swarm.setting', 'remove_node_move_data') | bool

@@ -1,11 +1,4 @@
 ---
-- name: Decide which data has to move
-  quorate.swarm.swarm_plan:
-    operation: remove_node
-    phase: move_request
-  register: __swarm_move_request
-  run_once: true
-
 - name: List the data of every node
   ansible.builtin.include_role:
     name: quorate.swarm.move_data

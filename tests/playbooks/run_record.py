@@ -88,6 +88,8 @@ class RunRecord:
         # With more forks, chance would decide which manager acts first.
         self.runs.append(self._site.play(playbook, "--forks=1", *arguments, **options))
         for host, module, given in map(json.loads, log.read_text().splitlines()):
+            if given.get("host_storage"):  # it has the order of the inventory
+                given["host_storage"].sort(key=json.dumps)
             self.facts[f"calls of {host}"].append(Fact.of(module, given))
         self.facts["calls of localhost"].sort()  # the swarms take turns on the controller
         self.facts["statistics"] = sorted({*self.facts["statistics"], *self._statistics()})

@@ -223,7 +223,8 @@ def report(play: Play) -> BackupReport:
 
 def _add_verdicts(result: BackupReport, play: Play, choices: t.Sequence[ManagerChoice]) -> None:
     """Add the failures of backup_hosts and of the applications, and name the hosts of the swarms that have none."""
-    named = dict.fromkeys(name for host in play.hosts for name in play.for_host(host).options_for(BackupOptions).hosts)
+    hosts = list(_managers(play)) or play.hosts  # a swarm that backup_cluster_id leaves out names none
+    named = dict.fromkeys(name for host in hosts for name in play.for_host(host).options_for(BackupOptions).hosts)
     unusable = list(_unusable_named_hosts(list(named), play.infos, [choice.swarm for choice in choices]))
     checked = ApplicationsPlan()
     if any(choice.method == "cold" for choice in choices):  # else the verdict is that of an earlier role

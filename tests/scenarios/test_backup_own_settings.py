@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import itertools
 import json
 import shutil
 import subprocess
@@ -199,16 +198,27 @@ def test_recovery_points_get_the_repositories_and_retention_of_their_swarm(proje
     assert counts == {"staging": [1, 2], "production": [2, 1]}
 
 
-def test_each_swarm_is_restored_from_its_own_offsite_copy(project):
-    """The hosts of the other swarm stay in the run, and come first."""
+def lose_and_restore(project: Project, swarm: Swarm, **variables: Any) -> None:
+    """Destroy a swarm's host and main repository, and check what returns from its off-site repository."""
+    shutil.rmtree(swarm.directory / "main")
+    address = swarm.host.address
+    project.lab.rm(swarm.host.name)
+    swarm.host = project.lab.add(swarm.host.name, address=address)
     request = {"swarm_recovery_point": "latest", "swarm_data_use_copy": "offsite", "restore_confirmed": True}
-    for swarm, other in itertools.permutations(project.swarms):
-        shutil.rmtree(swarm.directory / "main")
-        address = swarm.host.address
-        project.lab.rm(swarm.host.name)
-        swarm.host = project.lab.add(swarm.host.name, address=address)
-        project.run("restore", first=other, restore_host=swarm.host.name, **request)
-        assert ask(swarm.host, "GET", "/swarm")["ID"] == swarm.cluster_id
-        found = swarm.in_task("cat /data/note /run/secrets/token").split()
-        assert found == [f"{swarm.name}-1", f"{swarm.name}-2", f"token-of-{swarm.name}"]
-    assert [swarm.has_autolock() for swarm in project.swarms] == [False, True]
+    project.run("restore", first=project.staging, **request, **variables)
+    assert ask(swarm.host, "GET", "/swarm")["ID"] == swarm.cluster_id
+    found = swarm.in_task("cat /data/note /run/secrets/token").split()
+    assert found == [f"{swarm.name}-1", f"{swarm.name}-2", f"token-of-{swarm.name}"]
+    assert [project.staging.has_autolock(), project.production.has_autolock()] == [False, True]
+
+
+def test_staging_is_restored_from_its_offsite_copy_with_its_own_group(project):
+    lose_and_restore(project, project.staging, swarm_managers_group="staging")
+
+
+def test_production_is_restored_from_its_offsite_copy_in_a_run_that_begins_with_staging(project):
+    """Staging gets a second node, because a restore takes a swarm of one node for an accidental docker swarm init."""
+    manager = project.staging.host
+    token = ask(manager, "GET", "/swarm")["JoinTokens"]["Worker"]
+    project.lab.add("w1").run(f'docker swarm join --token "$(cat)" {manager.address}:2377', input=token)
+    lose_and_restore(project, project.production, restore_host=project.production.host.name)

@@ -32,6 +32,7 @@ def ansible(tmp_path_factory: pytest.TempPathFactory, collections_path: str) -> 
         "ANSIBLE_HOME": str(folder),
         "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.005",
         "ANSIBLE_NOCOLOR": "1",
+        "DOCKER_HOST": f"unix://{folder}/no-engine.sock",  # for a module that is not simulated
         "LC_ALL": "C.UTF-8",
         "PATH": os.environ["PATH"],
         "PYTHONWARNINGS": "ignore",

@@ -81,7 +81,8 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
         report.failures.append(
             f"The swarm works, but not all of its managers are back: {'; '.join(absent.missing)}. Repair or replace "
             "these hosts, and run the same command again to join them. Remove permanently lost hosts from the group "
-            f"{play.shared.swarm_managers_group}."
+            f"{play.shared.swarm_managers_group}. If that group serves several swarms, name this swarm's own with "
+            "-e swarm_managers_group=GROUP."
         )
     return report
 

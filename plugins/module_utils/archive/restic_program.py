@@ -58,6 +58,8 @@ _IDS_AT_ONCE = 2000
 _STACK_FRAME = re.compile(r"^\S+\n\t\S+\.(?:go|s):\d+.*$|\\n[^\s\\]+\\n\\t[^\s\\]+\.(?:go|s):\d+", re.MULTILINE)
 #: restic prints this before it reports a signal.
 _ERASE_LINE = "\x1b[2K"
+#: A failed request for the file config. Since 0.18, restic retries even a wrong secret or a missing bucket for minutes.
+_RETRIED_OPENING = re.compile(r"<config/\w*>.* returned error, retrying after \S+: (.*)")
 #: Names of variables whose values nobody may see, such as `AWS_SECRET_ACCESS_KEY`.
 _SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
 _ID = re.compile(r"[0-9a-f]{64}")
@@ -76,7 +78,7 @@ class RepositoryInUse(SwarmError):
 class ResticFailed(CopyFailed):
     """restic has exited with an error."""
 
-    #: All that it wrote to stderr, masked and on one line. The cause has only the end.
+    #: All that it wrote to stderr, on one line. It is only for judging the error, because it may contain secrets.
     messages = ""
 
 
@@ -138,22 +140,35 @@ def masked(message: str, environment: t.Mapping[str, str]) -> str:
     for name, value in environment.items():
         if value and _SECRET.search(name):
             message = message.replace(value, "***")
-    return without_credentials(" ".join(_STACK_FRAME.sub("", message).replace(_ERASE_LINE, "").split()))
+    return without_credentials(_on_one_line(message))
 
 
-def _timed_out(verb: str, status: int, text: str, cause: str) -> SwarmError:
+def _on_one_line(message: str) -> str:
+    return " ".join(_STACK_FRAME.sub("", message).replace(_ERASE_LINE, "").split())
+
+
+def _timed_out(verb: str, status: int, stderr: str, cause: str, environment: t.Mapping[str, str]) -> SwarmError:
+    text = masked(stderr, environment)
     setting = "stall_timeout" if "progress" in cause else "timeout"
     remedy = f"Check that the backend answers without prompting, or raise {setting}"
+    retried = [error for error in _RETRIED_OPENING.findall(stderr) if "context canceled" not in error]
+    if retried and "operation successful after" not in stderr:
+        text = f"restic kept retrying this error: {masked(retried[-1], environment)}"
+        remedy = "Check the address, that the bucket exists, and the credentials"
     if status == -signal.SIGKILL:
         remedy += ". restic had to be killed; to remove any lock that it has left, run: restic unlock"
     return CopyFailed(f"run restic {verb}", f"{cause}: {text[-800:]}" if text else cause, remedy, timed_out=True)
 
 
-def failure(verb: str, status: int, text: str, *, has_vanished: bool = False) -> SwarmError:
-    """The error for `restic VERB` that ended with this status and this masked message."""
+def failure(
+    verb: str, status: int, stderr: str, environment: t.Mapping[str, str] | None = None, *, has_vanished: bool = False
+) -> SwarmError:
+    """Return the error for `restic VERB`. It is judged before masking, which can also hit ordinary words and IDs."""
+    text = _on_one_line(stderr)
+    shown = masked(stderr, environment or {})
     low = text.lower()
     if "already locked" in low or status == 11:
-        return RepositoryInUse(f"run restic {verb}", text)
+        return RepositoryInUse(f"run restic {verb}", shown)
     is_absent = says_no_repository(status, text)
     remedy = "Correct it, and run again"
     if "wrong password" in low or status == 12:
@@ -171,7 +186,7 @@ def failure(verb: str, status: int, text: str, *, has_vanished: bool = False) ->
     elif "unable to open config file" in low:
         remedy = "The repository may well exist. Check the storage, its address and the credentials, and run again"
     kind = NoRepository if is_absent else FilesVanished if has_vanished else ResticFailed
-    error = kind(f"run restic {verb}", f"it exited with status {status}: {text[-800:]}", remedy, status=status)
+    error = kind(f"run restic {verb}", f"it exited with status {status}: {shown[-800:]}", remedy, status=status)
     error.messages = text
     return error
 
@@ -359,13 +374,12 @@ class ResticProgram:
                 status = process.wait()
             errors.seek(0)
             stderr = errors.read().decode(errors="replace")
-        text = masked(stderr, self._environment)
-        drop_rejected_files(text, self._environment)
+        drop_rejected_files(_on_one_line(stderr), self._environment)
         if limit.has_expired:
-            raise _timed_out(command[0], status, text, limit.problem)
+            raise _timed_out(command[0], status, stderr, limit.problem, self._environment)
         if status:
             has_vanished = status == INCOMPLETE and only_vanished(stderr, directory or Path(os.sep))
-            error = failure(command[0], status, text, has_vanished=has_vanished)
+            error = failure(command[0], status, stderr, self._environment, has_vanished=has_vanished)
             if self._index_repair and error.remedy == _INDEX_ADVICE:
                 error.remedy = f"{_INDEX_ADVICE}. {self._index_repair}"
             if output and output.seekable() and isinstance(error, RepositoryInUse):  # the next attempt starts afresh

@@ -10,17 +10,18 @@ Modules cannot import controller code, so their two uses are in module_utils/ans
 from __future__ import annotations
 
 import contextlib
+import importlib
 import signal
 import subprocess
 import threading
 import traceback
 import typing as t
 
+from ansible import template as ansible_template
 from ansible.errors import AnsibleFileNotFound, AnsibleUndefinedVariable
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.connection import ConnectionBase
 from ansible.plugins.loader import strategy_loader
-from ansible.utils.unsafe_proxy import AnsibleUnsafeText, wrap_var
 from ansible.utils.vars import load_extra_vars
 
 # -- variables ---------------------------------------------------------------------------------------------------------
@@ -102,7 +103,9 @@ def vault_secrets(plugin: t.Any) -> list[t.Any]:
 
 def untrusted(value: t.Any) -> t.Any:
     """Keep the strings in a value from being rendered as templates. Since ansible-core 2.19 that is the default."""
-    return wrap_var(value) if hasattr(AnsibleUnsafeText, "__UNSAFE__") else value
+    if hasattr(ansible_template, "trust_as_template"):
+        return value
+    return importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)  # later releases deprecate it
 
 
 # -- tasks -------------------------------------------------------------------------------------------------------------

@@ -54,5 +54,5 @@ def recipe_hint(selection: DataSelection, item: DataItem) -> str:
         return ""
     return (
         f"The {item} has a PostgreSQL database. To dump it without a pause, and to let verify_backup check it, "
-        f"give service {name} the label {BACKUP}.recipe=postgresql"
+        f"give service {name} the label {BACKUP}.recipe=postgresql (with the official image, or one built on it)"
     )

@@ -178,3 +178,23 @@ def test_a_backup_waits_for_an_index_that_another_node_is_writing(
         else:
             with pytest.raises(CopyFailed, match="invalid data returned"):
                 store()
+
+
+def test_a_short_secret_does_not_hide_that_the_repository_is_missing(tmp_path):
+    environment = {"PATH": os.environ["PATH"], "RESTIC_REPOSITORY": str(tmp_path / "new"), "RESTIC_PASSWORD": "such"}
+    program = ResticProgram({**environment, "ANSIBLE_ASK_PASS": "no"}, timeout=120)
+    assert program.prepare(initialize=True, check_mode=True)
+    with pytest.raises(CopyFailed) as error:
+        program.prepare(initialize=False, check_mode=True)
+    assert "such" not in str(error.value)
+
+
+def test_a_time_out_quotes_the_retried_error_once(tmp_path):
+    retry = "Stat(<config/>) returned error, retrying after 1.2s: Stat: Access Denied for hunter2"
+    (tmp_path / "restic").write_text(f"#!/bin/sh\nfor n in 1 2 3; do echo '{retry}' >&2; done\nexec sleep 60\n")
+    (tmp_path / "restic").chmod(0o755)
+    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "AWS_SECRET_ACCESS_KEY": "hunter2"}
+    with pytest.raises(CopyFailed, match="bucket.*credentials") as error:
+        ResticProgram(environment, timeout=2).run(["cat", "config"])
+    assert str(error.value).count("Access Denied for ***") == 1
+    assert "raise timeout" not in str(error.value)

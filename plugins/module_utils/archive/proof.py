@@ -46,6 +46,9 @@ _REJECTED_INDEX = re.compile(
 )
 #: The same anywhere in a message, and as restic check words it.
 _INVALID_INDEX = re.compile(r"(<|\\u003c)index/\S+: invalid data returned")
+#: restic has ended without its own lock, and the locks of others that it could not read (internal/restic/lock.go).
+_NOT_LOCKED = re.compile(r"unable to create lock in backend|invalid lock file")
+_UNREAD_LOCK = re.compile(r"[Ll]oad(?:Raw)?[( ](?:<|\\u003c)lock/(\w+)")
 #: How the system and rclone (lib/file/preallocate.go) report a full disk.
 NO_SPACE = re.compile(r"no space left on device|disk quota exceeded|too big for remaining disk space", re.IGNORECASE)
 #: The words of strerror(3) and of the docker command for trouble that a command would meet with any copy.
@@ -66,6 +69,11 @@ def says_no_repository(status: int, messages: str) -> bool:
 def rejects_index(messages: str) -> bool:
     """Whether restic has ended while it loaded the index. It has then neither read its input nor changed anything."""
     return bool(_REJECTED_INDEX.search(messages))
+
+
+def unread_locks(messages: str) -> set[str]:
+    """The locks that restic could not read, if it has ended for lack of its own. It has then not read its input."""
+    return set(_UNREAD_LOCK.findall(messages)) if _NOT_LOCKED.search(messages) else set()
 
 
 def suspects_index(messages: str) -> bool:

@@ -29,7 +29,7 @@ from ..host.files import sha256_of
 from ..host.time_limit import Observer, TimeLimit
 from ..parsing.destinations import parse_repository, without_credentials
 from ..wait import wait_for
-from .proof import rejects_index, says_no_repository, suspects_index
+from .proof import rejects_index, says_no_repository, suspects_index, unread_locks
 from .restic_cache import drop_rejected_files
 from .vanished_files import only_vanished
 
@@ -48,6 +48,8 @@ RCLONE_NOT_FOUND = 3
 _LOCK_WAIT = 300
 #: Seconds before each further attempt at an index that restic has rejected.
 _INDEX_PAUSES = (1, 4)
+#: How often restic is started again. It waits at least 35 seconds before it gives up on the locks of others.
+_MOST_RACES = 30
 #: The commands that a node runs while other nodes upload.
 _BESIDE_UPLOADS = ("backup", "diff", "dump", "ls", "restore")
 #: The exit status of restic backup when it has stored a snapshot without some files.
@@ -177,6 +179,10 @@ def failure(
         remedy = "Install restic 0.14 or newer on this host, and no older than the one that created the repository"
     elif verb == "forget" and status == INCOMPLETE:
         remedy = "Remove the keep rules if the storage is append-only"
+    elif unread_locks(text):
+        remedy = (
+            "Check that locks/ can be read and written. If no other restic is running, run restic unlock --remove-all"
+        )
     elif "unable to create lock" in low:
         remedy = "A backup needs write access to the repository"
     elif suspects_index(text):
@@ -352,16 +358,29 @@ class ResticProgram:
     ) -> str:
         """Run restic with `source` as its input. Raises RepositoryInUse instead of waiting.
 
-        rclone's server writes files in place, so an index file of another node may be incomplete for a moment.
+        It starts restic again after two races with other uploads:
+
+        - restic lists the locks and then reads each. Since 0.15 it gives up if, three or four times in a row, one is
+          gone by then. A lock that has vanished is not listed again, so only the same locks twice are a fault.
+        - rclone's server writes files in place, so an index file of another node may be incomplete for a moment.
         """
-        for pause in _INDEX_PAUSES if command[0] in _BESIDE_UPLOADS else ():
+        index_pauses = list(_INDEX_PAUSES if command[0] in _BESIDE_UPLOADS else ())
+        known_locks: set[str] = set()
+        deadline = time.monotonic() + self._timeout
+        program = self
+        for dummy in range(_MOST_RACES):
             try:
-                return self._execute(command, directory, output, source)
+                return program._execute(command, directory, output, source)
             except ResticFailed as error:
-                if not rejects_index(error.messages):
+                locks = unread_locks(error.messages)
+                if locks - known_locks:
+                    known_locks |= locks
+                elif index_pauses and rejects_index(error.messages):
+                    time.sleep(index_pauses.pop(0))
+                else:
                     raise
-            time.sleep(pause)
-        return self._execute(command, directory, output, source)
+            program = self.with_timeout(max(1, deadline - time.monotonic()))
+        return program._execute(command, directory, output, source)
 
     def _execute(
         self, command: t.Sequence[str], directory: Path | None, output: t.IO[bytes] | None, source: t.IO[bytes] | None
@@ -382,7 +401,8 @@ class ResticProgram:
             error = failure(command[0], status, stderr, self._environment, has_vanished=has_vanished)
             if self._index_repair and error.remedy == _INDEX_ADVICE:
                 error.remedy = f"{_INDEX_ADVICE}. {self._index_repair}"
-            if output and output.seekable() and isinstance(error, RepositoryInUse):  # the next attempt starts afresh
+            lacks_lock = isinstance(error, RepositoryInUse) or unread_locks(stderr)
+            if output and output.seekable() and lacks_lock:  # the next attempt starts afresh
                 output.seek(0)
                 output.truncate()
             raise error

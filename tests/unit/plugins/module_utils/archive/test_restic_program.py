@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import functools
+import io
 import json
 import os
 import subprocess
+import time
 import types
 from pathlib import Path
 
@@ -168,7 +170,7 @@ def test_a_backup_waits_for_an_index_that_another_node_is_writing(
         if is_finished_later:
             index.write_bytes(content)
 
-    monkeypatch.setattr(restic_program, "time", types.SimpleNamespace(sleep=sleep), raising=False)
+    monkeypatch.setattr(restic_program, "time", types.SimpleNamespace(sleep=sleep, monotonic=time.monotonic))
     with subprocess.Popen(["echo", "every row"], stdout=subprocess.PIPE) as dump:
         store = functools.partial(restic.run_once, ["backup", "--json", "--stdin", "--tag=new"], source=dump.stdout)
         if is_finished_later:
@@ -198,3 +200,46 @@ def test_a_time_out_quotes_the_retried_error_once(tmp_path):
         ResticProgram(environment, timeout=2).run(["cat", "config"])
     assert str(error.value).count("Access Denied for ***") == 1
     assert "raise timeout" not in str(error.value)
+
+
+# From the source of restic: internal/restic/lock.go, and the report of failed requests in cmd/restic/global.go.
+NO_KEY = "The specified key does not exist."
+NOT_LOCKED = f"unable to create lock in backend: {NO_KEY}"
+LOCK_ERRORS = {
+    "0.16": f"Load(<lock/ID>, 0, 0) returned error, retrying after 552ms: {NO_KEY}\n{NOT_LOCKED}",
+    "0.18": f"Load(<lock/ID>, 0, 0) failed: {NO_KEY}\n{NOT_LOCKED}",
+    "half written": r'{"message":"Fatal: invalid lock file: LoadRaw(\u003clock/ID\u003e): invalid data returned"}',
+}
+
+
+def store_after_errors(directory, errors):
+    """Pass a stream to a restic that first fails once with each error, and then prints its input."""
+    for number, error in enumerate(errors):
+        (directory / f"error-{number}").write_text(error)
+    script = "for file in error-*; do [ -e $file ] || exec cat; echo opened; cat $file >&2; rm $file; exit 1; done"
+    (directory / "restic").write_text(f"#!/bin/sh\n{script}\n")
+    (directory / "restic").chmod(0o700)
+    printed = io.BytesIO()
+    program = ResticProgram({"PATH": f"{directory}:/usr/bin:/bin"}, timeout=60)
+    with subprocess.Popen(["echo", "every row"], stdout=subprocess.PIPE) as dump:
+        program.run_once(["backup", "--stdin"], directory=directory, source=dump.stdout, output=printed)
+    return printed.getvalue()
+
+
+@pytest.mark.parametrize("error", LOCK_ERRORS.values(), ids=list(LOCK_ERRORS))
+def test_an_upload_outlasts_the_vanishing_locks_of_others(tmp_path, error):
+    assert store_after_errors(tmp_path, [error.replace("ID", digit * 10) for digit in "12345"]) == b"every row\n"
+
+
+@pytest.mark.parametrize(
+    ("errors", "expected"),
+    [
+        ([LOCK_ERRORS["half written"]] * 2, "unlock --remove-all"),
+        (["Save(<lock/0123456789>) failed: Denied\nunable to create lock in backend: Denied"], "needs write access"),
+        ([f"Load(<lock/0123456789>, 0, 0) failed: {NO_KEY}\nFatal: unable to save snapshot"], "unable to save"),
+    ],
+    ids=["corrupt lock", "read-only", "input is used up"],
+)
+def test_other_trouble_with_locks_fails_the_upload(tmp_path, errors, expected):
+    with pytest.raises(CopyFailed, match=expected):
+        store_after_errors(tmp_path, errors)

@@ -90,3 +90,15 @@ def test_a_wrapper_that_cannot_name_its_node_drains_none(site: Site) -> None:
     run = site.play(site.controller / "site.yml")
     assert run.status != 0 and "drain_managers_nodes in the defaults of the role mine" in run.output, run.output
     assert site.everything() == before
+
+
+def test_two_swarms_that_each_name_a_node_to_remove_are_refused(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1"], ["w1"])
+    site.world.add_swarm(BLUE, ["b1"], ["b2"])
+    for manager, worker in (("m1", "w1"), ("b1", "b2")):
+        for host in (manager, worker):
+            set_variables(site, f"host_vars/{host}", remove_node_node=worker)
+    before = site.everything()
+    run = site.play("remove_node", remove_node_confirmed=True)
+    assert run.status != 0 and "remove_node_node differs between m1 and b1" in run.output, run.output
+    assert site.everything() == before

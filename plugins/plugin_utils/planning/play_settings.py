@@ -46,10 +46,18 @@ def read_settings(operation: str, phase: PlannerPhase, settings: Settings, hosts
     return found
 
 
+def _require_one_target(settings: PlaySettings) -> None:
+    """Raise Refused if several swarms name their own target, such as restore_host. Only one of them would be served."""
+    for name in (f"{settings.operation}_{option}" for option in ("host", "hosts", "node")):
+        if naming := [host for host, own in settings.hosts.items() if own.is_manager and name in own.custom]:
+            settings.require_agreement(settings.of(naming), (name,))
+
+
 def for_subject(play: Play, subject: Subject, results: t.Mapping[str, t.Mapping[str, RawResult]]) -> Play:
     """Return the play with the settings of the swarm that the operation works on. Raises Refused."""
     if play.settings is None or len(play.settings.hosts) == 1:
         return play
+    _require_one_target(play.settings)
     try:
         hosts = play.settings.hosts.keys() & subject.hosts(
             dataclasses.replace(play, task_results=results, ignored=None)

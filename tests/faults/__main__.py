@@ -31,6 +31,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "lab"))
 
 from faults.case import FAILED, run_case
 from faults.injections import FAULTS
+from faults.operations import OPERATIONS
 from faults.page import write_page
 from faults.results import Results, tested_commit, tested_release
 from faults.scene import Scene
@@ -134,6 +135,7 @@ def main() -> int:
         ]
     random.Random(options.seed).shuffle(cases)
     cases.sort(key=lambda case: list(FAULTS).index(case.fault))  # a run that is interrupted has seen the worst ones
+    cases.sort(key=lambda case: len(OPERATIONS[case.operation].managers))  # another size takes a new lab
     began = time.monotonic()
     done = failed = 0
     for engine in sorted({case.engine(options.engine) for case in cases}):

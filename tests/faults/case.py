@@ -75,6 +75,8 @@ def run_case(scene: Scene, case: Case, seed: int) -> Result:
     delay = random.choice([0.0, random.uniform(0, 0.4)])
     if OPERATIONS[case.operation].short and case.fault in ("kill_module", "second_backup"):
         delay = 0.0  # the module may be over by then
+    if OPERATIONS[case.operation].exact:
+        delay = 0.0
     for seconds in dict.fromkeys((delay, 0.0)):
         result.violated.clear()
         try:
@@ -107,6 +109,7 @@ class _Attempt:
 
     def run(self) -> None:
         scene, operation, result = self.scene, self.operation, self.result
+        scene.resize(operation.managers)
         if operation.needs_swarm(scene):
             scene.make_healthy()
         scene.writer = Writer(scene.hosts)
@@ -128,6 +131,7 @@ class _Attempt:
             self._wait(lambda: _is_final(unfinished(scene, operation)), _HEALTHY if quorate else 0)
         if self.case.point.name in ROLLING_BACK:
             scene.mend_start(hosts)
+        result.violated += operation.harm(scene, run)
         result.before_rerun = unfinished(scene, operation)
         result.violated += violations(scene, archives_too=False)
         if operation.keeps_quorum and not quorate:
@@ -167,6 +171,7 @@ class _Attempt:
         scene, operation = self.scene, self.operation
         hosts = operation.hosts(scene)
         halted, pid = scene.wait_for(self.case.point, hosts, run)
+        operation.confirm_halt(scene, self.case.point)
         scene.disarm(hosts)
         host = halted[0] if halted else operation.target(scene)
         others = [each for each in hosts if each is not host]
@@ -190,8 +195,10 @@ class _Attempt:
         if locked and not operation.takes_key:
             scene.play("unlock", {"swarm_unlock_keys": scene.keys()})
             result.help = f"{', '.join(locked)} was locked, as autolock wants it, and unlocked with the playbook unlock"
+        result.violated += operation.try_restore(scene)
         operation.before_run(scene)
         run = scene.play(operation.name, operation.variables(scene), operation.args(scene), operation.environment)
+        result.violated += operation.harm(scene, run)
         result.violated += operation.untrue(scene, run)
         if run.rc != 0:
             result.violated.append(f"the rerun failed: {_why(run)}")

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import signal
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -60,7 +61,7 @@ class Hit:
 
     Attributes:
         host: The host that is hit.
-        pid: The module that runs there, as the host counts; 0 when the controller halts.
+        pid: The module that runs there, as the host counts; the halted restic of the controller; or 0 before a task.
         hosts: All hosts on which the operation may work.
         run: The run of the playbook.
         release: Lets go on what halts.
@@ -118,6 +119,23 @@ class KillAnsible(Fault):
             host.forget_connections()
             # An archive that was brought to a host is removed after a day, because another run may need it.
             host.run("find /root/.ansible/tmp -name 'swarm_*' -exec touch --date='25 hours ago' {} +", check=False)
+
+
+class KillRestic(Fault):
+    name = "kill_restic"
+    text = "restic on the controller is killed (SIGKILL)"
+
+    def strike(self, hit: Hit) -> None:
+        os.kill(hit.pid, signal.SIGKILL)
+
+
+class CutControllerPower(KillAnsible):
+    name = "cut_controller_power"
+    text = "the controller dies, and the disk of its repository loses all that was not synced"
+
+    def strike(self, hit: Hit) -> None:
+        super().strike(hit)
+        hit.scene.data.cut_power()
 
 
 class CutSsh(Fault):
@@ -374,6 +392,8 @@ FAULTS: dict[str, Fault] = {
         LoseUnsynced(),
         LoseUnsyncedAfterwards(),
         KillAnsible(),
+        KillRestic(),
+        CutControllerPower(),
         CutSsh(),
         KillEngine(),
         FillStateDisk(),

@@ -12,9 +12,12 @@ import time
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
+from faults.data_site import KEEP_LAST, VOLUME, content_of
 from faults.points import Point, steps_of, tasks_of
+from faults.restic_halt import REMOVALS, UPLOAD
 from faults.scene import KEPT, MANAGERS, Scene
 from helpers.backup import archives, ask, create_service
+from helpers.data import paused, volumes
 from helpers.escrow import fitting_keys
 from helpers.power import cut_power
 from helpers.restore import knows_of_loss, running_tasks
@@ -71,6 +74,8 @@ class Operation:
         short: Whether it consists of many short modules.
         environment: Environment variables of ansible-playbook.
         patience: Seconds that the hosts get to come back by themselves after the fault.
+        managers: The hosts of its swarm.
+        exact: Whether faults strike without a random delay, which could miss the point.
     """
 
     name = ""
@@ -85,6 +90,8 @@ class Operation:
     short = False
     environment: ClassVar[dict[str, str]] = {}
     patience = 60
+    managers: Sequence[str] = MANAGERS
+    exact = False
 
     def points(self) -> list[Point]:
         """All its points, in the order in which they are written."""
@@ -127,6 +134,17 @@ class Operation:
         """What a run has reported that Docker contradicts."""
         return []
 
+    def confirm_halt(self, scene: Scene, point: Point) -> None:
+        """Raise AssertionError if the halted operation is not in the state that the point stands for."""
+
+    def harm(self, scene: Scene, run: AnsibleRun) -> list[str]:
+        """What must not be after any run, with or without a quorum."""
+        return []
+
+    def try_restore(self, scene: Scene) -> list[str]:
+        """Restore from what the fault has left, before the rerun. Returns what went wrong."""
+        return []
+
 
 class Backup(Operation):
     name = "backup"
@@ -148,6 +166,84 @@ class Backup(Operation):
         finished = [host.disk / path[1:] for host in scene.hosts for path in archives(host) if path.endswith(".tar.gz")]
         # by the clock of the kernel: the name and the manifest have that of the module
         return [] if any(path.stat().st_mtime > scene.began for path in finished) else ["there is no archive"]
+
+
+class BackupData(Operation):
+    """A volume of a single manager is backed up to a directory of the controller, whose oldest point is due for removal."""
+
+    name = "backup_data"
+    modules = ("operations/data/pause",)
+    managers = MANAGERS[:1]
+    loaded = False
+    keeps_quorum = False
+    exact = True
+
+    def points(self) -> list[Point]:
+        return [*super().points(), *(Point("restic", name) for name in (UPLOAD, *REMOVALS))]
+
+    def start(self, scene: Scene) -> None:
+        for dummy in range(KEEP_LAST - len(scene.data.listed)):
+            self.before_run(scene)
+            run = scene.play(self.name, self.variables(scene), self.args(scene))
+            assert run.rc == 0, run.readable()[-3000:]
+            scene.data.record_points()
+
+    def before_run(self, scene: Scene) -> None:
+        scene.data.write()
+
+    def target(self, scene: Scene) -> Host:
+        return scene.hosts[0]
+
+    def args(self, scene: Scene) -> Sequence[str]:
+        return scene.escrow.args
+
+    def variables(self, scene: Scene, *, wrong_key: bool = False) -> dict[str, Any]:
+        return {**scene.escrow.configuration, **scene.data.repository.variables(keep_last=KEEP_LAST)}
+
+    def confirm_halt(self, scene: Scene, point: Point) -> None:
+        if point.kind == "restic":
+            assert scene.data.locked_parts(), f"restic holds no lock at {point}"
+        else:
+            assert paused(self.target(scene)), f"nothing is paused at {point}"
+
+    def harm(self, scene: Scene, run: AnsibleRun) -> list[str]:
+        data = scene.data
+        found = [f"{name} is still paused" for name in paused(self.target(scene))]
+        if content_of(data.volume) != data.written:
+            found.append("the volume has changed")
+        data.record_points()
+        found += data.losses()
+        if run.rc == 0:
+            found += [f"exit status 0, but {problem}" for problem in (*self.missing(scene), *data.damage())]
+        return found
+
+    def try_restore(self, scene: Scene) -> list[str]:
+        """Run restore_data with the oldest point, which retention was about to remove."""
+        data = scene.data
+        host = self.target(scene)
+        wait_until(lambda: host.docker("ps", "--quiet", "--filter=status=running"), timeout=90, what="the task")
+        oldest = next(point for point in data.listed if point.is_complete)
+        request = {
+            "restore_data": f"volume/{VOLUME}",
+            "swarm_recovery_point": oldest.id,
+            "restore_data_confirmed": True,
+        }
+        with data.duplicate() as repository:
+            run = scene.play("restore_data", {**repository.variables(), **request})
+        if run.rc != 0:
+            return [f"restore_data of {oldest.id} failed: {run.readable()[-1500:]}"]
+        is_restored = content_of(data.volume) == data.recorded[oldest]
+        return [] if is_restored else [f"restore_data of {oldest.id} restored other data than the volume had"]
+
+    def missing(self, scene: Scene) -> list[str]:
+        data = scene.data
+        found = [f"{part} has a lock of restic" for part in data.locked_parts()]
+        if not any(point.is_complete for point in data.listed if point not in data.earlier):
+            found.append("there is no new complete point")
+        if set(data.earlier) <= set(data.listed):
+            found.append("retention has removed no point")
+        scratch = [name for name in volumes(self.target(scene)) if name.startswith("quorate-swarm-backup-")]
+        return found + [f"volume {name} is left" for name in scratch]
 
 
 class Restore(Operation):
@@ -608,6 +704,7 @@ OPERATIONS: dict[str, Operation] = {
     operation.name: operation
     for operation in (
         Backup(),
+        BackupData(),
         Restore(),
         RecoverQuorum(),
         RotateUnlockKey(),

@@ -29,8 +29,9 @@ class Point:
     """A moment of an operation.
 
     Attributes:
-        kind: "step" (a module halts on its host), "task" (the controller halts) or "input" (what the operation is given).
-        name: The step or "after" and the step; the task, as a pattern of fnmatch; or what is given.
+        kind: "step" (a module halts on its host), "task" (the controller halts), "restic" (in the middle of one of its
+            commands) or "input" (what the operation is given).
+        name: The step or "after" and the step; the task, as a pattern of fnmatch; what restic does; or what is given.
     """
 
     kind: str

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The lab of a case: a swarm of three autolocked managers, what is kept of it, and where an operation is halted in it."""
+"""The lab of a case: a swarm of autolocked managers, what is kept of it, and where an operation is halted in it."""
 
 from __future__ import annotations
 
@@ -14,8 +14,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from faults.data_site import DataSite
 from faults.hook import with_hook
 from faults.points import Point
+from faults.restic_halt import UPLOAD, ResticHalt
 from faults.writer import Writer, clear
 from helpers.backup import DIRECTORY, archives, ask, is_healthy, wait_until_healthy
 from helpers.escrow import Escrow
@@ -79,12 +81,29 @@ class Scene:
         self.first_key = ""
         self.key_before_run = ""
         self.began = 0.0
+        self._managers: Sequence[str] = MANAGERS
+        self._data: DataSite | None = None
+        self._restic_halt: ResticHalt | None = None
 
     @property
     def hosts(self) -> list[Host]:
-        return [self.lab.hosts[name] for name in MANAGERS]
+        return [self.lab.hosts[name] for name in self._managers]
+
+    @property
+    def data(self) -> DataSite:
+        """The application data of this swarm, which is deployed at its first use."""
+        if self._data is None:
+            self._data = DataSite(self.hosts[0], self.hosts[0].machine.directory)
+        return self._data
 
     # -- the start of a case -----------------------------------------------------------------------------------------
+
+    def resize(self, managers: Sequence[str]) -> None:
+        """Take the lab down if it has other managers than these."""
+        if managers != self._managers:
+            self.lab.down()
+            self._managers = managers
+            self.stale = True
 
     def make_healthy(self) -> None:
         """Have a healthy swarm: the one of the case before if it is, else a new one."""
@@ -92,7 +111,8 @@ class Scene:
             clear(self.hosts[0])
             return
         self.lab.down()
-        self.lab.up(3, 0, autolock=True)
+        self._data = None
+        self.lab.up(len(self._managers), 0, autolock=True)
         prepared(self.lab, debug=False)
         wait_until_healthy(self.hosts[0])
         self.lab.write_inventory(self.inventory)
@@ -203,6 +223,10 @@ class Scene:
             )
             host.run(f"rm -rf {HALT} && mkdir {HALT}")
             host.forget_connections()
+        self._restic_halt = None
+        if point.kind == "restic":
+            self._restic_halt = ResticHalt(point.name, hosts[0], self.data.path, self.directory)
+            return self._restic_halt.environment
         if point.kind != "task":
             return {}
         for name in ("halted", "go"):
@@ -228,6 +252,8 @@ class Scene:
 
     def wait_for(self, point: Point, hosts: Sequence[Host], run: Future[AnsibleRun]) -> tuple[list[Host], int]:
         """Wait until the operation is at *point*. Returns the hosts whose modules halt there, and the PID of the first's."""
+        if self._restic_halt:
+            return list(hosts) if point.name == UPLOAD else [], self._wait_for_restic(self._restic_halt, point, run)
         places = {host.name: host.disk / HALT.lstrip("/") / "halted" for host in hosts}
         if point.kind == "task":
             places = {"": self.directory / "halted"}
@@ -242,13 +268,24 @@ class Scene:
         pid = int(places[found[0]].read_text()) if point.kind == "step" else 0
         return [host for host in hosts if host.name in found], pid
 
+    def _wait_for_restic(self, halt: ResticHalt, point: Point, run: Future[AnsibleRun]) -> int:
+        wait_until(lambda: run.done() or halt.pid(), timeout=400, what=str(point), interval=0.2)
+        pid = halt.pid()
+        if run.done() or not pid:
+            raise NeverReached(f"{point} was never reached:\nsee {os.path.relpath(self.log)}")
+        return pid
+
     def disarm(self, hosts: Sequence[Host]) -> None:
         """Let nothing that begins from now on halt."""
+        if self._restic_halt:
+            self._restic_halt.disarm()
         for host in hosts:
             host.run(["sed", "-i", "/^QUORATE_/d", "/etc/environment"])
 
     def release(self, hosts: Sequence[Host]) -> None:
         """Let go on what halts."""
+        if self._restic_halt:
+            self._restic_halt.release()
         (self.directory / "go").touch()
         for host in hosts:
             with suppress(LabError):

@@ -104,6 +104,15 @@ _BEFORE = (
 )
 #: Steps that only engines before 23 need, and the engine of their cases.
 _ENGINES = {"shorten the raft log": "20.10", "put the settings back": "20.10"}
+#: Faults of the controller's work on a repository.
+_OF_REPOSITORY = ("kill_restic", "cut_controller_power")
+#: The faults at each point of backup_data.
+_OF_DATA_BACKUP = {
+    "pause": ("kill_ansible", "kill_module", "lose_unsynced"),
+    "upload": ("kill_ansible", "kill_module", "lose_unsynced", "cut_controller_power"),
+    "forget": ("kill_ansible", *_OF_REPOSITORY),
+    "prune": ("kill_ansible", *_OF_REPOSITORY),
+}
 
 
 @dataclass(frozen=True)
@@ -132,6 +141,11 @@ def left_out(operation: Operation, point: Point, fault: str) -> str:
         return "" if operation.takes_key else "it is given no key"
     if fault in _INPUTS:
         return "a fault of what is given has no other point"
+    if operation.name == "backup_data":
+        is_case = fault in _OF_DATA_BACKUP[point.name]
+        return "" if is_case else "a data backup gets only kills and power failures, on the machines that work here"
+    if fault in _OF_REPOSITORY:
+        return "it uses no repository"
     if point.kind == "task":
         return (
             ""

@@ -9,6 +9,7 @@ import collections
 import contextlib
 import io
 import os
+import threading
 import time
 import typing as t
 from pathlib import Path
@@ -22,6 +23,8 @@ PACK_SIZE = 16 << 20
 _RECENT = 60
 #: Seconds. Over less time, a rate would be meaningless.
 _SHORTEST_SAMPLE = 0.5
+#: Transfers that overlap share the progress file.
+_WRITING = threading.Lock()
 
 
 def progress_file() -> Path:
@@ -35,7 +38,7 @@ def progress_file() -> Path:
 def publish(line: str) -> None:
     """Write the progress line, or remove the file if the line is empty. Errors are ignored."""
     file = progress_file()
-    with contextlib.suppress(OSError):
+    with _WRITING, contextlib.suppress(OSError):
         if not line:
             file.unlink()
             return

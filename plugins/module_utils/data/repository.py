@@ -13,6 +13,7 @@ import math
 import os
 import re
 import tempfile
+import threading
 import typing as t
 from pathlib import Path
 
@@ -31,6 +32,7 @@ from ..archive.restic_program import (
 )
 from ..errors import CopyFailed, Refused
 from ..host.disk import require_reserve
+from ..host.time_limit import Traffic
 from ..parsing.excludes import NOTHING, Excludes, literal
 from . import links, note_tags, selinux
 from .progress import Meter, UploadMeter, line_by_line
@@ -106,6 +108,11 @@ class DataRepository:
         self._tags: list[str] = list(params.get("tags") or ())
         self._subject = "data"
         self._total = 0
+        self._is_cancelled = threading.Event()
+
+    def cancel_downloads(self) -> None:
+        """Interrupt the downloads of this object and its copies within a second, in any thread."""
+        self._is_cancelled.set()
 
     def for_transfer(self, subject: object, total: int = 0, seconds: float = math.inf) -> DataRepository:
         """The same repository, with the name and size for the progress display and a time limit."""
@@ -311,7 +318,13 @@ class DataRepository:
         that are already there in the bytes read.
         """
         meter = Meter(f"downloading {self._subject}", self._total)
-        return self._restic.observed(lambda traffic: meter.update(max(traffic)))
+
+        def observe(traffic: Traffic) -> None:
+            if self._is_cancelled.is_set():
+                raise CopyFailed("run restic", "the download was cancelled", "Run again")
+            meter.update(max(traffic))
+
+        return self._restic.observed(observe)
 
     @property
     def _backup(self) -> list[str]:

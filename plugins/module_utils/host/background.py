@@ -5,11 +5,23 @@
 
 from __future__ import annotations
 
+import re
+import resource
 import threading
 import typing as t
 from concurrent.futures import Future
+from pathlib import Path
 
 T = t.TypeVar("T")
+_MOST_AT_ONCE = 4
+
+
+def programs_at_once() -> int:
+    """Return how many programs may overlap, if each needs as much memory as the largest child process so far."""
+    largest_child = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss  # in KiB, like /proc/meminfo
+    available = re.search(r"MemAvailable:\s*(\d+)", Path("/proc/meminfo").read_text(encoding="ascii"))
+    fitting = int(available[1]) // 2 // max(1, largest_child) if available else 1
+    return max(1, min(_MOST_AT_ONCE, fitting))
 
 
 def run_in_background(work: t.Callable[[], T]) -> Future[T]:

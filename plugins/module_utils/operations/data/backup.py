@@ -346,10 +346,12 @@ class DataBackup:
         """Store an image that nobody has asked for. It may neither fail the run nor use up its time or the disk."""
         try:
             with _name_data_in_errors([f"image {image_id[:19]}"]):
-                if image_id not in self._params["image_snapshots"]:
-                    # The classic store builds the whole archive in the data root.
-                    require_room(self._volumes.root, size, attempted=f"save image {image_id[:19]}")
-                self._record_image(image_id, store_image(self._params, self._uploads, image_id, share=0.5))
+                # The classic store builds the whole archive in the data root.
+                check = functools.partial(
+                    require_room, self._volumes.root, size, attempted=f"save image {image_id[:19]}"
+                )
+                snapshot = store_image(self._params, self._uploads, image_id, share=0.5, before_export=check)
+                self._record_image(image_id, snapshot)
         except SwarmError as error:
             self._result.skipped_images[image_id] = str(error)
 

@@ -19,14 +19,22 @@ from ...errors import SwarmError
 from .upload import Uploads
 
 
-def store_image(params: t.Mapping[str, t.Any], uploads: Uploads, image_id: str, *, share: float = 1) -> DataSnapshot:
+def store_image(
+    params: t.Mapping[str, t.Any],
+    uploads: Uploads,
+    image_id: str,
+    *,
+    share: float = 1,
+    before_export: t.Callable[[], object] = lambda: None,
+) -> DataSnapshot:
     """Store an image within a share of the remaining time. Raises SwarmError or OSError."""
     name = f"image {image_id[:19]}"
     earlier = params["image_snapshots"].get(image_id)
-    if earlier and not params["full_copy"]:
+    if earlier and uploads.has_snapshot(earlier) and not params["full_copy"]:
         with contextlib.suppress(SwarmError, OSError):  # the export below decides
             if snapshot := _repeat_snapshot(uploads.repository(name), earlier):
                 return snapshot
+    before_export()
     docker = DockerCommand(params, uploads.seconds(name, share))
     with docker.save(image_id, attempted=f"save {name}") as chunks:
         return t.cast(DataSnapshot, store_chunks(uploads.repository(name), chunks))  # save() refuses an empty stream

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import concurrent.futures
+import contextlib
 import dataclasses
 import functools
 import os
@@ -19,6 +21,7 @@ from ...data.locations import Volumes, name_of
 from ...data.lock import hold_data_lock
 from ...data.login_files import find_login_files, keep_login_permissions
 from ...data.missing_files import add_missing_files
+from ...data.progress import publish
 from ...data.restore_records import RestoreRecords
 from ...data.shares import is_stalled, real_path
 from ...data.staging import Staging
@@ -26,7 +29,9 @@ from ...data.volume_guard import guard_of
 from ...data.workspace import Workspace
 from ...encoding import Json
 from ...errors import CopyFailed, Refused, SwarmError
+from ...host.background import programs_at_once, run_in_background
 from ...host.critical import ended_with_controller, uninterrupted
+from ...host.time_limit import GRACE
 from ...module import Host
 from ...moment import moment
 from ...results.data_restore import DataRestoreResult, RestoredData
@@ -84,6 +89,9 @@ class _DataRestore:
         self._records = RestoreRecords(self._volumes.root)
         self._proofs = SurvivalProofs(self._volumes, self._layout, self._records, self._downloader)
         self._checks = DataRestoreChecks(host, self._volumes, self._downloader, self._layout)
+        self._staged = StagedDownloads(host.params, self._volumes, self._downloader, self._layout)
+        #: The downloads in the background, oldest first. Their threads only fill their own workspaces.
+        self._running: dict[Download, concurrent.futures.Future[None]] = {}
         #: The downloads that will be put in place, each with the parts that are not kept. One that fails is taken out.
         self._wanted: dict[Download, list[Staging]] = {}
         self._named_images = images_by_name(host.params["images"])
@@ -344,34 +352,74 @@ class _DataRestore:
                     raise
 
     def _download_all(self) -> None:
-        for download in self._missing:
-            if download in self._overwrites:
-                continue
-            if download not in self._wanted:  # it has failed with the copy around it
-                continue
-            try:
-                self._checks.require_image(download, coming=())  # the saved one may have failed
-            except Refused as error:
-                self._go_on_without(download, error)
-                continue
-            try:
-                with self._steps.step(f"download {download.stagings[0].location}"):
-                    self._download(download)
-            except CopyFailed as error:
-                self._go_on_without(download, error)
-                if "path" in error.details:  # an inner copy would be put where its service will not look
-                    for inner in set(self._layout.reached_through(Path(error.details["path"]))) & set(self._wanted):
-                        self._fail(inner, error)
+        """Download the missing copies in order, small ones several at a time. _check() has found room for all together.
 
-    def _download(self, download: Download) -> None:
+        The first one runs alone: it fills restic's cache, and measures the memory needed.
+        """
+        pending = [download for download in self._missing if download not in self._overwrites]
         try:
-            StagedDownloads(self._params, self._volumes, self._downloader, self._layout).run(
-                download, self._wanted[download]
-            )
-        except BaseException as error:
-            if not (download.stagings[0].is_partial and is_interruption(error)):
-                self._clean([download])
+            for number, download in enumerate(pending):
+                at_once = programs_at_once() if number and self._staged.may_overlap(download) else 1
+                self._await_downloads(leaving=at_once - 1)
+                if at_once > 1:  # a small download may end before its first line of progress
+                    publish(f"downloading {download}: copy {number + 1} of {len(pending)}")
+                if download in self._wanted:  # otherwise it has failed with the copy around it
+                    self._start_download(download, in_background=at_once > 1)
+            self._await_downloads(leaving=0)
+        except BaseException:
+            self._cancel_downloads()
             raise
+
+    def _start_download(self, download: Download, *, in_background: bool) -> None:
+        try:
+            self._checks.require_image(download, coming=())  # the saved one may have failed
+        except Refused as error:
+            self._go_on_without(download, error)
+            return
+        stagings = self._wanted[download]
+
+        def fill() -> None:
+            with self._steps.step(f"download {download.stagings[0].location}"):
+                self._staged.fill(download, stagings)
+
+        with self._handle_failure(download):
+            self._staged.begin(download, stagings)
+            if in_background:
+                self._running[download] = run_in_background(fill)
+            else:
+                fill()
+
+    def _await_downloads(self, *, leaving: int) -> None:
+        while len(self._running) > leaving:
+            oldest = next(iter(self._running))
+            concurrent.futures.wait([self._running[oldest]])  # if a signal ends this, it still has to be cancelled
+            with self._handle_failure(oldest):
+                self._running.pop(oldest).result()
+
+    def _cancel_downloads(self) -> None:
+        """End the downloads in the background, so that none writes after the data lock is released."""
+        self._downloader.repository.cancel_downloads()
+        concurrent.futures.wait(self._running.values(), timeout=2 * GRACE)
+        for download, future in self._running.items():
+            if future.done() and (error := future.exception()):
+                self._clean_unless_resumable(download, error)
+
+    @contextlib.contextmanager
+    def _handle_failure(self, download: Download) -> t.Iterator[None]:
+        try:
+            yield
+        except BaseException as error:
+            self._clean_unless_resumable(download, error)
+            if not isinstance(error, CopyFailed):
+                raise
+            self._go_on_without(download, error)
+            if "path" in error.details:  # an inner copy would be put where its service will not look
+                for inner in set(self._layout.reached_through(Path(error.details["path"]))) & set(self._wanted):
+                    self._fail(inner, error)
+
+    def _clean_unless_resumable(self, download: Download, error: BaseException) -> None:
+        if not (download.stagings[0].is_partial and is_interruption(error)):
+            self._clean([download])
 
     def _read_copies(self) -> None:
         """Find a damaged copy before any service is stopped."""

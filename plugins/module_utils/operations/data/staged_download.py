@@ -20,6 +20,9 @@ from ...errors import CopyFailed
 from ...host.disk import require_room
 from .download import Downloader
 
+#: A larger download uses the link and the disk well enough by itself.
+_SMALL_BYTES = 64 << 20
+
 
 class StagedDownloads:
     """Downloads the snapshots in a module's options into their workspaces."""
@@ -32,19 +35,33 @@ class StagedDownloads:
         self._downloader = downloader
         self._layout = layout
 
-    def run(self, download: Download, stagings: t.Sequence[Staging]) -> None:
-        """Make these parts of a download ready. Raises CopyFailed, or Refused if a disk lacks the room."""
+    def may_overlap(self, download: Download) -> bool:
+        """Whether a download mostly waits for restic to start, and can neither affect nor need another one.
+
+        Each restic has its own bandwidth limit.
+        """
+        if download.snapshot["restore"] or self._params["limit_download"]:
+            return False
+        is_small = all(data["size"] <= _SMALL_BYTES for data in download.snapshot["data"])
+        return is_small and not download.stagings[0].holes and self._layout.stands_alone(download)
+
+    def begin(self, download: Download, stagings: t.Sequence[Staging]) -> None:
+        """Create the workspaces for these parts of a download, and the directories above them. Raises CopyFailed."""
         can_continue = not download.snapshot["restore"] and self._downloader.repository.repairs_files
         if download.snapshot["restore"]:
             self._downloader.docker.remove_one_off()
+        with disk_errors(f"restore {download}"):
+            self._create_parents(download)
+            for staging in stagings:
+                if can_continue and staging is download.stagings[0]:
+                    staging.begin_or_continue()
+                else:
+                    staging.begin()
+
+    def fill(self, download: Download, stagings: t.Sequence[Staging]) -> None:
+        """Make the parts ready that begin() has prepared. Raises CopyFailed, or Refused if a disk lacks the room."""
         try:
             with disk_errors(f"restore {download}"):
-                self._create_parents(download)
-                for staging in stagings:
-                    if can_continue and staging is download.stagings[0]:
-                        staging.begin_or_continue()
-                    else:
-                        staging.begin()
                 self._fetch(download)
                 for staging in download.stagings:
                     self._layout.require_same_approaches(staging)

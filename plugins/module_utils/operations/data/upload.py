@@ -7,8 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import math
-import re
-import resource
 import time
 import typing as t
 from pathlib import Path
@@ -21,13 +19,13 @@ from ...data.note_tags import UPLOAD_TAG, key_of
 from ...data.repository import DataRepository, total_seconds
 from ...data.scripts import ENDING_TIME
 from ...errors import TimedOut
+from ...host.background import programs_at_once
 from ...parsing.excludes import Excludes
 
 #: With a time limit, the seconds at its end that are kept for ending a program and cleaning up; at most a tenth of it.
 _RESERVE = 60
 #: Bytes from which an upload is announced in the repository, so that no prune removes its progress.
 _LARGE = 64 << 20
-_MOST_AT_ONCE = 4
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,6 +65,10 @@ class Uploads:
         if not check:
             self._snapshots = self.repository("the data of this node").snapshot_ids()
 
+    def has_snapshot(self, snapshot: str) -> bool:
+        """Whether the storage has listed this full or short ID. restic would also find a removed one in its cache."""
+        return any(listed.startswith(snapshot) for listed in self._snapshots)
+
     def trim_cache(self) -> None:
         """Limit restic's cache of this repository. What this run has added stays, because the next one continues from it."""
         trim_trees(self._repository.cache, self._snapshots, keep_since=self._began)
@@ -74,12 +76,7 @@ class Uploads:
     @property
     def at_once(self) -> int:
         """How many small uploads may overlap. Each restic has its own bandwidth limit, and its own index in memory."""
-        if self._params["limit_upload"]:
-            return 1
-        largest_child = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss  # in KiB, like /proc/meminfo
-        available = re.search(r"MemAvailable:\s*(\d+)", Path("/proc/meminfo").read_text(encoding="ascii"))
-        fitting = int(available[1]) // 2 // max(1, largest_child) if available else 1
-        return max(1, min(_MOST_AT_ONCE, fitting))
+        return 1 if self._params["limit_upload"] else programs_at_once()
 
     @property
     def seconds_left(self) -> float:

@@ -50,8 +50,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 
 #: How Ansible reports a module that ended without a result, before and since ansible-core 2.19.
 _NO_RESULT = ("MODULE FAILURE", "Module result deserialization failed")
-#: Bytes from which an export takes longer than the second run of restic that avoids it.
-_LARGE_IMAGE = 64 << 20
 
 
 class NewPoint:
@@ -123,11 +121,9 @@ class NewPoint:
         return self.images.without_room(self._opened.free, self._opened.images.get(self.cluster_id, []))
 
     def earlier_images(self, node_id: str) -> dict[str, str]:
-        """The previous point's snapshots of the large images of a node, by ID. Another node may have another platform."""
+        """The previous point's snapshots of the images of a node, by ID. Another node may have another platform."""
         images = self._opened.images.get(self.cluster_id, []) if self._opened else []
-        return {
-            image.id: image.snapshot for image in images if image.node_ids[0] == node_id and image.size >= _LARGE_IMAGE
-        }
+        return {image.id: image.snapshot for image in images if image.node_ids[0] == node_id}
 
     def image_notes(self) -> list[str]:
         """The warnings about images that are not saved."""

@@ -114,7 +114,7 @@ def test_small_uploads_overlap_each_other_but_no_pause(back_up, node, repository
         finally:
             running.remove(path)
 
-    monkeypatch.setattr(upload, "_MOST_AT_ONCE", 2)
+    monkeypatch.setattr(upload, "programs_at_once", lambda: 2)
     monkeypatch.setattr(upload.DataRepository, "store_tree", store)
     node.on_pause = lambda state: running and pytest.fail("an upload runs during a pause")
     for name in "abcde":
@@ -351,7 +351,7 @@ def test_a_network_volume_is_stored_without_its_password_and_snapshots(
 def test_an_extra_image_never_fails_the_run(back_up, node, size, cause):
     node.docker.set(output_limit=2000)
     image = node.docker.add(Image())
-    result = back_up(extra_images=[{"id": image, "size": size}])
+    result = back_up(extra_images=[{"id": image, "size": size}], image_snapshots={image: "0" * 64})
     assert not result.get("failed") and not result["images"] and cause in result["skipped_images"][image]
 
 
@@ -375,7 +375,11 @@ def test_an_image_is_exported_again_only_if_the_repository_has_lost_it(back_up, 
     for pack in with_content:
         pack.unlink()
     repository.restic("rebuild-index")
-    assert store(second)[1] == 2
+    third, exports = store(second)
+    assert exports == 2
+    (removed,) = packs.parent.glob(f"snapshots/{third}*")
+    removed.unlink()
+    assert store(removed.name)[1] == 3
 
 
 @pytest.mark.parametrize(

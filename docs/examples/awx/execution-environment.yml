@@ -26,3 +26,5 @@ additional_build_files:
 additional_build_steps:
   append_base:
     - RUN dnf install -y epel-release # has age, rclone and restic
+  append_final:
+    - ENV RESTIC_CACHE_DIR=/var/tmp/restic-cache # mount a volume there; see README.md

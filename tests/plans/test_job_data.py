@@ -129,3 +129,32 @@ def test_an_engine_stop_holds_a_service_that_waits_for_its_restart_on_its_data(t
         impact = impact_of(workloads, [app.orchestrator.node_ids["w1"]], Event.RESTART)
 
     assert [effect.service for effect in impact.with_fate(Fate.KEPT)] == held
+
+
+@pytest.mark.parametrize("pruned", ["w1", "m1"], ids=["earlier run", "last run"])
+@pytest.mark.parametrize("status", [0, 1])
+def test_the_volume_of_a_declared_job_may_be_pruned(tmp_path, pruned, status):
+    app = App(tmp_path, Restart("none"), LABELLED)
+    assert not app.back_up().failures
+    app.start_on("m1")
+    app.orchestrator.end(app.service, status)
+    del app.swarm.disks[pruned]["rows"]
+
+    run = app.back_up()
+
+    assert not run.failures
+    assert any("rows of w1 no longer exists" in line for line in run.lines) == (pruned == "w1")
+
+
+@pytest.mark.parametrize("is_pruned", [False, True])
+def test_the_label_that_a_failed_backup_offers_to_a_periodic_job_ends_the_failure(tmp_path, is_pruned):
+    app = App(tmp_path, Restart("any", 300))
+    app.back_up()
+    app.start_on("m1")
+    if is_pruned:
+        del app.swarm.disks["w1"]["rows"]
+    assert "--label-add quorate.swarm.job=true app" in app.back_up().failures["m1"]
+
+    app.service.labels.update(LABELLED)
+
+    assert not app.back_up().failures

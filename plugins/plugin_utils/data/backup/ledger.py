@@ -6,7 +6,7 @@
 Data is identified by its lineage (module_utils/data/lineage.py). A task that has run on some data has a claim on it. The
 claim is broken if that data is on no node. Whether a task runs on other data is decided by workloads/data_location.py, to
 which the claims are evidence. Either fails every backup that selects the data, until the task is back on it or the user gives
-it up.
+it up. A declared job may run on any node, so the ledger records its mounts without holding it to them.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import JOB
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import JOB, is_declared_job
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME
@@ -99,7 +99,9 @@ class MissingData:
             remedy = f"Restore it with ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
         else:
             remedy = "Start it on its data"
-        return f"{self.what}. {remedy}, or give the data up with -e backup_data_give_up={name}."
+        return (
+            f"{self.what}. {remedy}, or give the data up with -e backup_data_give_up={name}{_job_advice(self.service)}."
+        )
 
 
 class LedgerComparison:
@@ -118,6 +120,7 @@ class LedgerComparison:
         self._swarm = selection.swarm
         self._ledger = ledger
         self._known = {entry.lineage: entry for entry in ledger.data}
+        self._jobs = {name for name, service in self._swarm.services.items() if is_declared_job(service.spec)}
         self._other_content = [item for item in self._swarm.items if self._awaits_choice(item)]
         self.undecided = {item.key for item in self._other_content if not self.is_item_named(item, give_up)}
         self._holders = self._find_holders()
@@ -221,6 +224,10 @@ class LedgerComparison:
 
     # -- what is missing -----------------------------------------------------------------------------------------
 
+    def _binding(self, claims: t.Iterable[Use]) -> list[Use]:
+        """The claims of services that are not declared jobs."""
+        return [claim for claim in claims if claim.service not in self._jobs]
+
     def _lost(self, known: KnownData) -> t.Iterator[MissingData]:
         """The claims on data that is on no node. A slot that was scaled away has none."""
         if self._may_exist(known):
@@ -228,7 +235,7 @@ class LedgerComparison:
         is_network = known.lineage.startswith(NETWORK_LINEAGE)
         if is_network and any(item.remote and item.data == known.data for item in self._swarm.items):
             return  # the user has given it another server or export
-        for claim in known.claims or self._stopped_writers(known):
+        for claim in self._binding(known.claims) or self._binding(self._stopped_writers(known)):
             service = self._swarm.services.get(claim.service)
             mounts = [mount for mount in service.mounts if mount["Source"] == claim.template] if service else []
             if not service or not mounts:
@@ -267,6 +274,8 @@ class LedgerComparison:
         certain: list[MissingData] = []
         suspected: list[MissingData] = []
         for located in self._located:
+            if located.service in self._jobs:
+                continue
             task = located.as_server or located
             service = self._swarm.services[task.service]
             here = next((replica.node_id for replica in service.facts.replicas if replica.slot == task.slot), "")
@@ -313,6 +322,8 @@ class LedgerComparison:
             return {replica.slot for replica in replicas}
         if is_path and not service.has_run:
             return [] if self._is_ruled_out(service, mount) else [None]
+        if service.name in self._jobs and not is_path:
+            return []
         if service.facts.activity.is_idle and service.facts.may_change_nodes:
             return []
         return {replica.slot for replica in replicas if replica.node_id}
@@ -395,7 +406,7 @@ class LedgerComparison:
         """The items that replace other data of their tasks. Their nodes record that for the runs that have no ledger."""
         changed = {(gap.key, slot) for gap in self._given_up for slot in gap.slots}
         for known in self._known.values():
-            for claim in known.claims:
+            for claim in self._binding(known.claims):
                 changed.update((f"{claim.service}:{claim.template}", slot) for slot in self._moved_on(known, claim))
         accepted = {item.key for item in self._other_content} - self.undecided
         return accepted | {self._taken_over[mount_slot].key for mount_slot in changed if mount_slot in self._taken_over}
@@ -451,12 +462,16 @@ class LedgerComparison:
 
 def _suspicion(gap: MissingData) -> str:
     """The warning about a task that may have left its data."""
-    name = gap.service.name
-    text = f"{gap.what}. If the task has the right data, add -e backup_data_give_up=service/{name} once"
-    if gap.service.facts.runs_to_completion:
-        command = f"docker service update --detach --label-add {JOB}=true {shlex.quote(name)}"
-        text += f". If it is a job that may run on any node, say so: {command}"
-    return text
+    give_up = f"-e backup_data_give_up=service/{gap.service.name}"
+    return f"{gap.what}. If the task has the right data, add {give_up} once{_job_advice(gap.service)}"
+
+
+def _job_advice(service: Service) -> str:
+    """A further sentence for a service that behaves like a job without being declared one; otherwise empty."""
+    if not service.facts.runs_to_completion or is_declared_job(service.spec):
+        return ""
+    command = f"docker service update --detach --label-add {JOB}=true {shlex.quote(service.name)}"
+    return f". If it is a job that may run on any node, say so: {command}"
 
 
 def _is_named(gap: MissingData, selectors: t.Iterable[Selector]) -> bool:

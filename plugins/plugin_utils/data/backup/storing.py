@@ -12,13 +12,13 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import RepositoryInUse
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_storage import place_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, Point, Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, Review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import (
     ListedPoint,
     format_points,
@@ -40,13 +40,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import RepositoryDamage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import is_unreadable_for_good
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 
 def open_repository(
     catalog: Catalog, cluster_ids: t.Sequence[str], *, check_mode: bool, known: t.Container[str] = ()
 ) -> OpenedRepository:
-    """Open or create the repository, and read the ledgers and reviews of these swarms. Raises SwarmError."""
+    """Open or create the repository, and read the ledgers and reviews of these swarms.
+
+    Raises SwarmError, also if the previous point cannot be read: without it, a backup would take substitutes for the data.
+    """
     is_created = catalog.prepare(check_mode=check_mode, known=known)
     listed = catalog.listed() if not is_created or (cluster_ids and not check_mode) else []
     opened = OpenedRepository(is_created, place=RepositorySummary.of(catalog.repository))
@@ -54,29 +58,58 @@ def open_repository(
         opened = dataclasses.replace(opened, free=int(free))
     for cluster_id in cluster_ids:
         own = [point for point in listed if point.cluster_id == cluster_id]
-        review = read_review(catalog, own)
+        damaged: dict[ListedPoint, SwarmError] = {}
+        review = read_review(catalog, own, _intact_points(catalog, own, damaged))
         skipped = [f"restic cannot read {abridged(catalog.skipped)}."] if catalog.skipped else []
         opened.reviews[cluster_id] = dataclasses.replace(review, unread=[*review.unread, *skipped])
-        opened.ledgers[cluster_id], problems = read_ledger(catalog, own)
-        newest = next(_readable(catalog, own[:1], []), None)
+        opened.ledgers[cluster_id] = ledger_of(_intact_points(catalog, own, damaged))
+        newest = next(_intact_points(catalog, own, damaged), None)
+        if catalog.skipped:
+            _require_none_overlooked(catalog, cluster_id, own, newest.id if newest else "")
         opened.reminders[cluster_id] = newest.reminders if newest else []
         opened.images[cluster_id] = newest.images if newest else []
-        opened.notes.extend(f"The swarm was not compared with {problem}" for problem in problems)
+        opened.notes.extend(
+            f"The swarm was not compared with the data of recovery point {point.id}, which cannot be read: {error}"
+            for point, error in damaged.items()
+        )
     return opened
 
 
-def read_ledger(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> tuple[Ledger, list[str]]:
-    """The ledger of a swarm with these points, newest first, and a warning for each point that cannot be read."""
-    warnings: list[str] = []
-    return ledger_of(_readable(catalog, listed, warnings)), warnings
-
-
-def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint], problems: list[str]) -> t.Iterator[Point]:
+def _intact_points(
+    catalog: Catalog, listed: t.Iterable[ListedPoint], damaged: dict[ListedPoint, SwarmError]
+) -> t.Iterator[Point]:
+    """Read these manifests, and add those with proven damage to `damaged`. Any other failure raises CopyFailed."""
     for point in listed:
+        if point in damaged:
+            continue
         try:
             yield catalog.read(point)
         except SwarmError as error:
-            problems.append(f"the data of recovery point {point.id}, which cannot be read: {error}")
+            if not is_unreadable_for_good(error):
+                raise CopyFailed(
+                    f"compare the swarm with recovery point {point.id}",
+                    f"its manifest cannot be read: {error.cause}",
+                    "Check the storage, and run again. If only this point stays unreadable, give it up with "
+                    "quorate.swarm.remove_points",
+                ) from error
+            damaged[point] = error
+
+
+def _require_none_overlooked(catalog: Catalog, cluster_id: str, listed: t.Iterable[ListedPoint], newest: str) -> None:
+    """Raise CopyFailed if a snapshot that restic has skipped may be a later point of the swarm than `newest`.
+
+    Such a point has its seal or its data in `volumes`, so other unreadable snapshots do not prevent a backup.
+    """
+    listing = catalog.read_listing(cluster_id)
+    snapshots = listing.snapshots
+    unlisted = {*snapshots.seals, *snapshots.data} - {point.id for point in listed}
+    later = [point_id for point_id in unlisted if point_id > newest and not snapshots.has_no_point(point_id)]
+    if later or listing.unreadable_data:
+        raise CopyFailed(
+            "compare the swarm with its newest recovery point",
+            f"restic cannot read {abridged(catalog.skipped)}, which may be that point",
+            "Check the storage, and run again. If these files are damaged, move them out of the repository",
+        )
 
 
 def store(

@@ -10,8 +10,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
@@ -31,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import is_unreadable_for_good
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
 
 
@@ -199,7 +199,7 @@ class PointHistory:
 
         A connection problem or a newer format is no reason to restore older data.
         """
-        if not shows_damage(error) and not (isinstance(error, BadArchive) and "version" not in error.details):
+        if not is_unreadable_for_good(error):
             raise error
 
 

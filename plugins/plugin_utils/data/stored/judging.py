@@ -9,8 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.hindsight import review_of, with_verifications
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, Review
@@ -19,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verificat
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, run_concurrently
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import RepositoryDamage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import is_unreadable_for_good
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
 
 
@@ -35,13 +35,19 @@ def read_judgement(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Judgeme
     return Judgement(review, damage.by_point(listed[0].cluster_id))
 
 
-def read_review(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Review:
-    """The part of the judgement that holds in every repository with these points."""
+def read_review(
+    catalog: Catalog, listed: t.Sequence[ListedPoint], manifests: t.Iterable[Point] | None = None
+) -> Review:
+    """The part of the judgement that holds in every repository with these points.
+
+    A caller that must not skip an unreadable point passes its own reader of their `manifests`.
+    """
     if not listed:
         return Review()
     unread: list[str] = []
     review, verified = run_concurrently(
-        lambda: review_of(_readable(catalog, listed, unread)), lambda: _verified(catalog, listed[0].cluster_id, unread)
+        lambda: review_of(manifests or _readable(catalog, listed, unread)),
+        lambda: _verified(catalog, listed[0].cluster_id, unread),
     )
     review = with_verifications(review, _with_lineages(catalog, listed, _relevant(review, verified), unread))
     return dataclasses.replace(review, unread=unread)
@@ -49,7 +55,7 @@ def read_review(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Review:
 
 def _note(subject: str, error: SwarmError, unread: list[str]) -> None:
     """Unless a skipped record is damaged for good, it may say that some copy must be kept."""
-    if not (isinstance(error, BadArchive) or shows_damage(error)):
+    if not is_unreadable_for_good(error):
         unread.append(f"{subject} cannot be read: {error}")
 
 

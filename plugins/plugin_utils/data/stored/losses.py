@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import proof
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed, ResticProgram
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadCopy, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, BadCopy, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import SNAPSHOTS, damaged_files
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 
@@ -91,6 +91,11 @@ def read_file(restic: ResticProgram, snapshot: str, name: str) -> bytes:
     """The content of a file at the top of a snapshot. Raises SwarmError, which shows_damage() if a loss is proven."""
     with proving_losses(restic):
         return restic.read(["dump", "--no-lock", snapshot, f"/{name}"])
+
+
+def is_unreadable_for_good(error: SwarmError) -> bool:
+    """Whether a failed read proves that a manifest, a record or an archive is damaged. A newer format does not."""
+    return proof.shows_damage(error) or (isinstance(error, BadArchive) and "version" not in error.details)
 
 
 def corrupt_snapshots(repository: Repository, part: str) -> set[str]:

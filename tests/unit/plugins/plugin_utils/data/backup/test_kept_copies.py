@@ -171,8 +171,9 @@ def test_a_night_that_cannot_read_the_review_loses_no_kept_copy(swarm, monkeypat
     with monkeypatch.context() as patch:
         patch.setattr(swarm.points, "read", mock.Mock(side_effect=SwarmError("run restic", "HTTP 503")))
         before = swarm.ids()
-        stored = swarm.back_up(keep=LAST_1)
-    assert stored.point.review.unread and swarm.ids() == [*before, stored.point.id]
+        with pytest.raises(SwarmError, match="HTTP 503"):
+            swarm.back_up(keep=LAST_1)
+    assert swarm.ids() == before
     newest = nights(swarm, MB, MB)[1]
     assert swarm.ids() == [full.id, newest.id]
 

@@ -11,7 +11,7 @@ import shutil
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import (
@@ -99,7 +99,24 @@ def test_a_night_on_which_no_point_can_be_listed_costs_no_kept_copy(tmp_path):
     swarm.data["m1"]["wiki"].size = 10
     swarm.back_up(keep={"keep_last": 1})
     swarm.points.unreadable.update(swarm.points.stored)
-    swarm.back_up(keep={"keep_last": 1})
+    with pytest.raises(CopyFailed):
+        swarm.back_up(keep={"keep_last": 1})
     swarm.points.unreadable.clear()
     newest = swarm.back_up(keep={"keep_last": 1}).point.id
     assert swarm.ids() == [full, newest]
+
+
+def test_a_manifest_in_a_damaged_pack_does_not_prevent_a_backup(tmp_path, monkeypatch):
+    monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
+    repository = Repository.parse({"directory": str(tmp_path / "data")})
+    storing.open_repository(Catalog(repository), [], check_mode=False)
+    first = store(repository, 1, tmp_path).point
+    for pack in list(tmp_path.glob("data/points/data/*/*")):
+        content = pack.read_bytes()
+        pack.unlink()
+        pack.write_bytes(content[::-1])
+    shutil.rmtree(tmp_path / "cache")
+
+    (note,) = storing.open_repository(Catalog(repository), ["blue"], check_mode=False).notes
+
+    assert f"not compared with the data of recovery point {first.id}" in note

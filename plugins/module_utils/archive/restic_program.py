@@ -173,7 +173,9 @@ def failure(
         return RepositoryInUse(f"run restic {verb}", shown)
     is_absent = says_no_repository(status, text)
     remedy = "Correct it, and run again"
-    if "wrong password" in low or status == 12:
+    if status == -signal.SIGKILL:
+        remedy = "Check in the kernel log whether its host ran out of memory, and run again"
+    elif "wrong password" in low or status == 12:
         remedy = "Use the password of this repository"
     elif "unsupported repository version" in low:
         remedy = "Install restic 0.14 or newer on this host, and no older than the one that created the repository"
@@ -192,7 +194,8 @@ def failure(
     elif "unable to open config file" in low:
         remedy = "The repository may well exist. Check the storage, its address and the credentials, and run again"
     kind = NoRepository if is_absent else FilesVanished if has_vanished else ResticFailed
-    error = kind(f"run restic {verb}", f"it exited with status {status}: {shown[-800:]}", remedy, status=status)
+    ending = f"it was killed by signal {-status}" if status < 0 else f"it exited with status {status}"
+    error = kind(f"run restic {verb}", f"{ending}: {shown[-800:]}" if shown else ending, remedy, status=status)
     error.messages = text
     return error
 

@@ -243,3 +243,10 @@ def test_an_upload_outlasts_the_vanishing_locks_of_others(tmp_path, error):
 def test_other_trouble_with_locks_fails_the_upload(tmp_path, errors, expected):
     with pytest.raises(CopyFailed, match=expected):
         store_after_errors(tmp_path, errors)
+
+
+def test_a_killed_restic_is_reported_as_killed(tmp_path):
+    (tmp_path / "restic").write_text("#!/bin/sh\nkill -KILL $$\n")
+    (tmp_path / "restic").chmod(0o755)
+    with pytest.raises(CopyFailed, match=r"restic prune: it was killed by signal 9\. Check .* memory"):
+        ResticProgram({"PATH": str(tmp_path)}, timeout=120).run(["prune"])

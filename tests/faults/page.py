@@ -20,8 +20,8 @@ OUTCOMES = (ALONE, RERUN, FAILED, NOT_RUN)
 TEMPLATE = """\
 # Fault injection
 
-Each case interrupts one operation with one fault at one step, on three real autolocked managers that receive writes. `make faults` runs
-the cases and writes this page; `tests/results/faults.json` has each result and its commit.
+Each case interrupts one operation with one fault at one step, on three real autolocked managers that receive writes
+([data backups](#data-backups) use one). `make faults` runs the cases and writes this page; `tests/results/faults.json` has each result and its commit.
 
 Measured on {dates} with Docker Engine {engines} and seed {seeds}. The last column says which release was tested. A case that was not
 run was added after that test.
@@ -36,10 +36,26 @@ escrowed keys unlock every manager, and no temporary state remains. A *rerun* is
 The faults are killed modules, engines and controllers, power cuts with and without unsynced data, dropped connections, partitions, full
 disks, clock jumps, a concurrent backup, a wrong key and a truncated archive. `tests/faults/injections.py` defines them.
 
+## Data backups
+
+`backup_data` stores one volume of a single manager in a directory of the controller, with `keep_last: 2`. Each run finds new data.
+
+| Point | State | Killed | Power failure, with loss of unsynced data |
+| --- | --- | --- | --- |
+| pause | Docker lists the container as paused | controller, module | node |
+| upload | a part of a pack has arrived | controller, module | node, controller |
+| forget | restic has deleted its first snapshot | controller, restic | controller |
+| prune | restic has deleted its first index file | controller, restic | controller |
+
+After each fault, Docker must list no paused container, and the two newest complete points must still exist. Plain restic restores every
+complete point, and `restore_data` the oldest, with the checksums that the test recorded. The next backup must succeed, apply retention,
+leave no lock, and pass `restic check --read-data`.
+
 ## Not covered
 
 - These playbooks have no case: {uncovered}.
-- The swarm has no workers and no local data, so no fault hits [parking](../recovery/parked_services.md).
+- The swarm has no workers, and no local data during a recovery, so no fault hits [parking](../recovery/parked_services.md).
+- No case of `backup_data` has a dump, a large volume, a remote or secondary repository, or a rerun from another controller.
 - `make faults ARGS=--left-out` lists the omitted combinations of step and fault.
 """
 

@@ -81,7 +81,14 @@ def test_an_emptied_volume_and_a_crashed_database(lab_factory, playbook, tmp_pat
         expiry = datetime.strptime(loss.id, "%Y%m%dT%H%M%S%z") + timedelta(days=90)
         assert f"{expiry:%Y-%m-%d}" in words(playbook(lab, "list_backups", site))
 
-        playbook(lab, "backup_data", site, typed(backup_data_give_up="volume/photos,service/db,service/slow"))
+        playbook(lab, "remove_points", site, typed(remove_points_ids=newest, remove_points_confirmed="true"))
+        assert f"{expiry:%Y-%m-%d}" in words(playbook(lab, "health", site, check_rc=False))
+        new_main = Repository(str(tmp_path / "new"))
+        playbook(lab, "backup_data", {**site, **new_main.variables(keep_last=1)})
+        assert [point.id for point in far.points()] == [good.id, new_main.points()[0].id]
+
+        volumes = ",".join(f"volume/{copy['source']}" for copy in copies)
+        playbook(lab, "backup_data", site, typed(backup_data_give_up=volumes))
         assert [len(each.points()) for each in (main, far)] == [1, 1]
 
 

@@ -172,6 +172,7 @@ class SwarmBackups:
     archive_point: str = ""  #: the ID of the newest point with an archive that has not failed verification
     damage: str = ""  #: what is known to be damaged, with the commands that repair it
     readiness: Readiness | None = None  #: None without points
+    review: Review = dataclasses.field(default_factory=Review)
 
 
 @dataclasses.dataclass(frozen=True)

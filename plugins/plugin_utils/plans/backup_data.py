@@ -429,7 +429,7 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     summary.lines += [f"Skipped {line}" if play.check else detail(f"Skipped {line}") for line in point.skipped]
     identifier = "" if play.check else point.id
     suspect = sum(bool(copy.suspect) for copy in point.copies)
-    kept = sum(bool(baseline.kept) for baseline in point.review.data.values()) if point.review else 0
+    kept = sum(bool(baseline.losses) for baseline in point.review.data.values()) if point.review else 0
     return PointStats(
         new.cluster_id,
         identifier,

@@ -36,8 +36,9 @@ argument_specs:
           - Lost or left-behind data that should no longer fail the run. Give it as comma-separated C(volume/NAME),
             C(service/NAME), C(stack/NAME) or host paths. Set it with C(-e) for one run.
           - The newest copy of that data stays in the repository.
-          - This option also accepts a suspect copy of the named data as good, and releases its kept copies. Retention
-            may then remove the older copies.
+          - If an entry names no such data, it accepts the suspect copies that it names as good.
+          - If there are none either, C(volume/NAME) or a path releases the kept copies of that data. Retention may
+            then remove them.
         type: list
         elements: str
         default: []
@@ -46,6 +47,7 @@ argument_specs:
           - Days for which retention keeps a copy from before a possible loss.
           - That is the last copy before a volume lost half of its bytes or files, or before its service began to fail.
             It stays longer while the volume is empty or the service failing.
+          - A lower value does not shorten the time of existing kept copies.
         type: int
         default: 90
         version_added: 1.3.0

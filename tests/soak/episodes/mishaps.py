@@ -48,13 +48,13 @@ def _wait_for_end(session: Session, service: Service) -> None:
     session.world.settle()
 
 
-def _with_offer(session: Session, request: Request) -> Request:
-    """Add the one option with which the plan offers the kept copies."""
-    offers = promises.offers(session.plan(request))
-    if len(offers) != 1:
-        session.report([Violation(8, f"the plan has {len(offers)} options for the kept copies instead of one")])
+def _with_offer(session: Session, request: Request, point: str) -> Request:
+    """Add the option with which the plan offers the kept copy in a point."""
+    offers = [offer for offer in promises.offers(session.plan(request)) if offer.endswith(point)]
+    if not offers:
+        session.report([Violation(8, f"the plan has no option for the kept copy in {point}")])
         raise Abandoned
-    return request.given(swarm_data_points=offers[0])
+    return request.given(swarm_data_points=",".join(offers))
 
 
 @episode(KILLED, weight=2, needs=has_files, is_frequent=True)
@@ -85,17 +85,18 @@ def emptied_volume(session: Session) -> None:
         source = service.data[0].name()
         request = request.given(restore_data=source if source.startswith("/") else f"volume/{source}")
     else:
-        request = _with_offer(session, request)
+        request = _with_offer(session, request, full)
     session.give_up_since(full, request.asked)
     (session.play if loses_hosts else session.operate)(request)
     session.report(promises.files_are_newest(papers_of(session, service), uploads))
     back_up(session, anew=True)
 
 
-def _crash(session: Session, service: Service) -> Request:
-    """Spoil the files of a service, which keep their size. Returns the restore of what it had before."""
+def _crash(session: Session, service: Service) -> tuple[Request, str]:
+    """Spoil the files of a service, which keep their size. Returns the restore of what it had before, and its point."""
     back_up(session, anew=True)
     request = data_restore(session, [service.stack])
+    sound = session.points[-1].id
     session.note(f"the files of {service.name} become corrupt, and it crashes at each start")
     run_in(session, service, f"touch /data/{CORRUPT}; sed -i 's/[a-z]/x/g' /data/{service.name}{SUFFIX}")
     _wait_for_end(session, service)
@@ -106,13 +107,14 @@ def _crash(session: Session, service: Service) -> Request:
         session.report(promises.warns_once(source, earlier, first, later=()))
     elif first.status == 0:
         session.report(promises.omissions_are_named(first, [source]))
-    return request
+    return request, sound
 
 
 @episode(KILLED, weight=2, needs=is_database)
 def crashed_database(session: Session) -> None:
     """`latest` takes its last dump."""
-    session.operate(_crash(session, choose(session, is_database)))
+    request, dummy = _crash(session, choose(session, is_database))
+    session.operate(request)
     session.world.damaged = set()
 
 
@@ -123,8 +125,8 @@ def _has_own_files(service: Service) -> bool:
 @episode(KILLED, needs=_has_own_files, is_frequent=True)
 def crashed_service(session: Session) -> None:
     """Nothing proves that its files are the cause, so the plan only offers the copy from before."""
-    request = _crash(session, choose(session, _has_own_files))
-    session.operate(_with_offer(session, request))
+    request, sound = _crash(session, choose(session, _has_own_files))
+    session.operate(_with_offer(session, request, sound))
     session.world.damaged = set()
     back_up(session, anew=True)
 

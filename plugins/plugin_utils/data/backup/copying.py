@@ -41,6 +41,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer
     ResticCopyProgress,
     Show,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.hindsight import joined_review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint, newest_first
@@ -58,7 +59,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import SEE_REPORT, RepositoryDamage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement, read_review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import (
+    read_judgement,
+    read_review,
+    read_stored_review,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -244,13 +249,24 @@ class _Update:
             raise
 
     def _write(self, listed: ListedPoint) -> Point:
-        point = self._with_new_ids(self._source.catalog.read(listed))
+        point = self._with_own_review(self._with_new_ids(self._source.catalog.read(listed)))
         with self._source.directory() as extracted, self._source.directory() as staging:
             archive = None
             if point.archive:
                 archive = self._source.catalog.extract_archive(listed, point.archive, Path(extracted))
             self._target.write(point, archive, Path(staging), self._source.sheet)
         return point
+
+    def _with_own_review(self, point: Point) -> Point:
+        """The point with the kept copies of the target repository too, if it will be the newest one there."""
+        present = self._listing.points
+        if present and present[0].id > point.id:
+            return point
+        before = read_stored_review(self._target, present)
+        skipped = [f"restic cannot read {name}." for name in self._listing.unreadable if name.startswith(POINTS)]
+        before = dataclasses.replace(before, unread=[*before.unread, *skipped])
+        point = dataclasses.replace(point, review=joined_review(point, before))
+        return retention.with_adoptions(point, present, self._target.repository.keep, takes_all=self._takes_all)
 
     def _with_new_ids(self, point: Point) -> Point:
         """The point with the snapshot IDs of the target repository.

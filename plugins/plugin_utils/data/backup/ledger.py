@@ -99,9 +99,7 @@ class MissingData:
             remedy = f"Restore it with ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
         else:
             remedy = "Start it on its data"
-        return (
-            f"{self.what}. {remedy}, or give the data up with -e backup_data_give_up={name}{_job_advice(self.service)}."
-        )
+        return f"{self.what}. {remedy}, or give up all missing data of the service with -e backup_data_give_up={name}{_job_advice(self.service)}."
 
 
 class LedgerComparison:
@@ -159,6 +157,11 @@ class LedgerComparison:
         """Whether an entry of backup_data_give_up names anything that the swarm has or misses."""
         is_missing = any(_is_named(gap, [selector]) for gap in (*self._given_up, *self._absent))
         return is_missing or self._selection.matches(selector)
+
+    def is_settled_by(self, selector: Selector) -> bool:
+        """Whether an entry of backup_data_give_up gives up data that is missing, left behind or replaced."""
+        is_missing = any(_is_named(gap, [selector]) for gap in self._given_up)
+        return is_missing or any(self.is_item_named(item, [selector]) for item in self._other_content)
 
     # -- which item is which data -----------------------------------------------------------------------------
 

@@ -17,8 +17,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import abrid
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_storage import place_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import ledger_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import SUSPECT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import with_removals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import KeptCopy, Point, Review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import (
     ListedPoint,
     format_points,
@@ -27,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.reading import read_readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.pruning import SoundPoints, apply_retention
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.retention import with_adoptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import (
     OpenedRepository,
     RepositorySummary,
@@ -60,6 +63,7 @@ def open_repository(
         own = [point for point in listed if point.cluster_id == cluster_id]
         damaged: dict[ListedPoint, SwarmError] = {}
         review = read_review(catalog, own, _intact_points(catalog, own, damaged))
+        review = with_removals(review, {point.id for point in own})
         skipped = [f"restic cannot read {abridged(catalog.skipped)}."] if catalog.skipped else []
         opened.reviews[cluster_id] = dataclasses.replace(review, unread=[*review.unread, *skipped])
         opened.ledgers[cluster_id] = ledger_of(_intact_points(catalog, own, damaged))
@@ -132,7 +136,8 @@ def store(
     lines = list(_future_warnings(listing, point))
     point = with_full_ids(point, [*listing.snapshots.data.get(point.id, ()), *listing.unreadable_data])
     point = dataclasses.replace(point, failures=[*point.failures, *damage.failures_of(point)])
-    point = _without_removed_copies(listing, _without_removed_data(catalog, listing, point))
+    point = _with_stored_kept_copies(catalog, listing, _without_removed_data(catalog, listing, point))
+    point = with_adoptions(point, listing.points, catalog.repository.keep, takes_all=takes_all)
     unnamed = set(listing.snapshots.data.get(point.id, ())) - point.snapshots
     readiness = None
     sheet = ""
@@ -189,16 +194,30 @@ def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str
         )
 
 
-def _without_removed_copies(listing: RepositoryListing, point: Point) -> Point:
-    """Drop the kept copies whose point the user has removed from the review."""
+def _with_stored_kept_copies(catalog: Catalog, listing: RepositoryListing, point: Point) -> Point:
+    """Mark the kept copies whose point the user has removed. If that was before the loss, keep the copy before it."""
     if point.review is None or listing.unreadable:
         return point
-    stored = {listed.id for listed in listing.points}
-    baselines = {}
-    for lineage, baseline in point.review.data.items():
-        remaining = [kept for kept in baseline.kept if kept.point in stored]
-        baselines[lineage] = dataclasses.replace(baseline, kept=remaining)
-    return dataclasses.replace(point, review=dataclasses.replace(point.review, data=baselines))
+    review = with_removals(point.review, {listed.id for listed in listing.points})
+    baselines = dict(review.data)
+    for lineage, baseline in review.data.items():
+        by_point = {kept.point: kept for kept in baseline.kept}
+        for kept in baseline.kept:
+            is_wanting = kept.is_removed and kept.since == point.id
+            if is_wanting and (earlier := _copy_before(catalog, listing, lineage, kept)):
+                by_point.setdefault(earlier.point, earlier)
+                baselines[lineage] = dataclasses.replace(baseline, kept=[by_point[key] for key in sorted(by_point)])
+    return dataclasses.replace(point, review=dataclasses.replace(review, data=baselines))
+
+
+def _copy_before(catalog: Catalog, listing: RepositoryListing, lineage: str, removed: KeptCopy) -> KeptCopy | None:
+    """The newest good copy that is older than a removed one, with the same reason and date."""
+    older = (listed for listed in listing.points if listed.id < removed.point)
+    for listed, contents in SoundPoints(catalog, listing, older, Judgement()).contents.items():
+        if lineage in contents and SUSPECT + lineage not in contents:
+            size = next(copy.size for copy in catalog.read(listed).copies if copy.lineage == lineage)
+            return dataclasses.replace(removed, point=listed.id, size=size, is_removed=False)
+    return None
 
 
 def _without_removed_data(catalog: Catalog, listing: RepositoryListing, point: Point) -> Point:

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement
     copied_together,
     marked,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import expiry_of, with_expiry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Copy,
     CopyBaseline,
@@ -27,8 +28,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     Point,
     Review,
     Use,
+    WriterTrouble,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.review import expiry_of, reviewed, with_expiry
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.review import reviewed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
@@ -39,6 +41,7 @@ class Suspects:
 
     def __init__(self, selection: DataSelection, comparison: LedgerComparison, before: Review) -> None:
         self._services = selection.swarm.services
+        self._settings = selection.settings
         self._before = before
         self._lost = {(gap.service.name, gap.mount["Source"], slot) for gap in comparison.lost for slot in gap.slots}
         self._comparison = comparison
@@ -51,20 +54,49 @@ class Suspects:
 
     def marked(self, point: Point, give_up: t.Sequence[Selector], days: int) -> Point:
         """The point with its suspect copies marked, and with the next review."""
+        accepted, released = self._given_up(point, give_up)
+        baselines = dict(self._before.data)
         copies = []
-        given_up = set()
         for copy in point.copies:
             item = self._items[copy.node_id, copy.data]
             baseline = self._before.of(copy.lineage)
-            if self._comparison.is_item_named(item, give_up):
-                given_up.add(copy.lineage)
+            if copy.lineage in released:
+                baselines[copy.lineage] = dataclasses.replace(
+                    baseline, good=None, kept=[], cleared=point.id, released=point.id
+                )
+            elif copy.lineage in accepted:
+                baselines[copy.lineage] = dataclasses.replace(baseline, cleared=point.id)
             doubt = self._doubt(point, copy, item)
-            if not doubt and copy.lineage not in given_up and self._has_crashed(copy, item, baseline):
+            if not doubt and copy.lineage not in accepted and self._has_crashed(copy):
                 doubt = STAND_IN
-            is_failing = doubt is STAND_IN or any(self._is_failing(use, baseline) for use in item.writers)
-            copies.append(marked(dataclasses.replace(copy, is_failing=is_failing), doubt))
+            troubles = self._troubles(item, baseline, is_stand_in=doubt is STAND_IN)
+            is_failing = any(trouble.is_failing for trouble in troubles.values())
+            copies.append(marked(dataclasses.replace(copy, is_failing=is_failing, troubles=troubles), doubt))
         point = dataclasses.replace(point, copies=copies)
-        return dataclasses.replace(point, review=with_expiry(reviewed(self._before, point, given_up), point.id, days))
+        review = reviewed(dataclasses.replace(self._before, data=baselines), point)
+        return dataclasses.replace(point, review=with_expiry(review, point.id, days))
+
+    def _given_up(self, point: Point, give_up: t.Iterable[Selector]) -> tuple[set[str], set[str]]:
+        """The lineages whose suspect copies the user accepts, and those whose kept copies the user releases.
+
+        An entry has only the first meaning that applies, so that the remedy for one problem gives up nothing else.
+        """
+        accepted: set[str] = set()
+        released: set[str] = set()
+        for selector in give_up:
+            if self._comparison.is_settled_by(selector):
+                continue
+            suspect = set()
+            for copy in point.copies:
+                is_named = self._comparison.is_item_named(self._items[copy.node_id, copy.data], [selector])
+                baseline = self._before.of(copy.lineage)
+                was_suspect = baseline.failing_since or (baseline.has_dump and baseline.is_failing)
+                if is_named and (was_suspect or self._has_crashed(copy)):
+                    suspect.add(copy.lineage)
+            accepted |= suspect
+            if not suspect:
+                released.update(copy.lineage for copy in point.copies if selector.names_data(copy.data))
+        return accepted, released
 
     def _doubt(self, point: Point, copy: Copy, item: DataItem) -> Doubt | None:
         has_wrong_task = any(use.slots for use in item.uses) and not any(use.slots for use in copy.uses)
@@ -79,19 +111,35 @@ class Suspects:
         has_lost = any((use.service, use.template, slot) in self._lost for slot in use.slots)
         return has_lost and point.is_unclaimed(copy, use.service)
 
+    def _troubles(self, item: DataItem, baseline: CopyBaseline, *, is_stand_in: bool) -> dict[str, WriterTrouble]:
+        troubles = {}
+        for use in item.writers:
+            is_failing = self._is_failing(use, baseline) or (is_stand_in and self._is_dumped(use))
+            tasks = self._services[use.service].facts.tasks
+            own = (task for task in tasks if item.remote or (task.node_id == item.node.id and task.slot in use.slots))
+            failed = sorted(task.id for task in own if task.state == "failed")
+            if is_failing or failed:
+                troubles[use.service] = WriterTrouble(is_failing, failed)
+        return troubles
+
+    def _is_dumped(self, use: Use) -> bool:
+        return self._settings[use.service].method == "dump"
+
     def _is_failing(self, use: Use, baseline: CopyBaseline) -> bool:
         facts = self._services[use.service].facts
         if facts.activity is Activity.STOPPED:  # scaling a service to 0 does not mend it
-            return baseline.is_failing
+            return baseline.was_failing(use.service)
         return facts.has_just_crashed or facts.activity in (Activity.FAILING, Activity.NEVER_STARTED)
 
-    def _has_crashed(self, copy: Copy, item: DataItem, baseline: CopyBaseline) -> bool:
-        """Whether files were copied instead of a dump, because a writer has ended without closing them."""
+    def _has_crashed(self, copy: Copy) -> bool:
+        """Whether files were copied instead of a dump, because the dumped service has ended without closing them."""
+        item = self._items[copy.node_id, copy.data]
+        baseline = self._before.of(copy.lineage)
         if copy.method == "dump" or not baseline.has_dump:
             return False
-        for use in item.writers:
+        for use in filter(self._is_dumped, item.writers):
             service = self._services[use.service]
-            if baseline.is_failing and not service.has_run:  # Swarm has forgotten its tasks
+            if baseline.was_failing(use.service) and not service.has_run:  # Swarm has forgotten its tasks
                 return True
             tasks = [task for task in service.facts.tasks if has_started(task) and task.node_id == copy.node_id]
             last = max((task for task in tasks if task.slot in use.slots), key=lambda task: task.created, default=None)
@@ -113,20 +161,26 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
                 f"is kept, and a restore of latest takes that one. To prefer the files, {give_up}"
             )
         elif baseline.warned == point.id:
-            kept = baseline.kept[-1]
-            subject = (
-                "it"
-                if len(groups[copy.lineage]) == 1
-                else "it, and any data of the same pause or dump that must match it,"
-            )
-            names = shlex.quote(",".join(member.selector for member in groups[copy.lineage]))
-            yield (
-                f"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(review, copy.lineage, kept)}: "
-                f"{kept.reason}. If that was intended, there is nothing to do. Otherwise restore {subject} with ansible-playbook "
-                f"quorate.swarm.restore_data -e restore_data={names} -e swarm_recovery_point={kept.point}"
-            )
+            yield from _loss_warning(point, copy, baseline, groups[copy.lineage])
         if baseline.failing_since:
             yield (
                 f"The copy of {point.describe(copy)} in {baseline.failing_since} is SUSPECT: it failed verification. "
                 f"Older copies are kept until a newer one passes quorate.swarm.verify_backup, or you {give_up}"
             )
+
+
+def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Sequence[Copy]) -> t.Iterator[str]:
+    """Announce the copy that this backup has begun to keep, unless the user has removed its point."""
+    added = [kept for kept in baseline.losses if kept.since == point.id]
+    if not added:
+        return
+    kept = added[-1]
+    subject = "it" if len(group) == 1 else "it, and any data of the same pause or dump that must match it,"
+    names = shlex.quote(",".join(member.selector for member in group))
+    older = [other.point for other in baseline.kept if other.renewed == point.id and other.point < kept.point]
+    caveat = f" That copy follows a crash, so the one in {older[0]} is kept too." if older else ""
+    yield (
+        f"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: "
+        f"{kept.reason}.{caveat} If that was intended, there is nothing to do. Otherwise restore {subject} with ansible-playbook "
+        f"quorate.swarm.restore_data -e restore_data={names} -e swarm_recovery_point={kept.point}"
+    )

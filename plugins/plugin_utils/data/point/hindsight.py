@@ -15,6 +15,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement
     SUBSTITUTE,
     marked,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import (
+    date_after,
+    with_expiry,
+    with_kept_of,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     REVIEW_VERSION,
     Copy,
@@ -40,14 +45,45 @@ def review_of(points: t.Iterable[Point]) -> Review:
     review = Review()
     for point in points:
         if point.review and not point.review.unread:
-            review = point.review
+            review = _converted(point.review)
             break
         later.append(point)
-    if review.version < REVIEW_VERSION:
-        review = Review({lineage: _from_version_1(baseline) for lineage, baseline in review.data.items()})
     for point in reversed(later):
-        review = reviewed(review, point) if point.review else _with_old_point(review, point)
+        if point.review:
+            review = with_kept_of(reviewed(review, point), _converted(point.review))
+        else:
+            review = _with_old_point(review, point)
     return review
+
+
+def joined_review(point: Point, before: Review) -> Review | None:
+    """The review of a point in a secondary repository, whose review so far is `before`.
+
+    The main repository may be new, or may have lost points. So the secondary retains its own kept copies, and compares the
+    point with its own last copies.
+    """
+    if not point.review or not point.review.days:  # from before release 1.3.0
+        return point.review
+    review = with_kept_of(_converted(point.review), reviewed(before, point))
+    review = dataclasses.replace(review, unread=[*review.unread, *before.unread], adopted=before.adopted)
+    return with_expiry(review, point.id, review.days)
+
+
+def _converted(review: Review) -> Review:
+    """A stored review in the current version. Release 1.3.0 drops unknown fields but passes the version on."""
+    if review.version == 1:
+        return Review({lineage: _from_version_1(baseline) for lineage, baseline in review.data.items()})
+    baselines = dict(review.data)
+    for lineage, baseline in review.data.items():
+        if any(kept.since and not kept.until for kept in baseline.kept):
+            baselines[lineage] = _from_version_2(baseline, review.days)
+    return dataclasses.replace(review, data=baselines, version=REVIEW_VERSION)
+
+
+def _from_version_2(old: CopyBaseline, days: int) -> CopyBaseline:
+    """Fix the dates that release 1.3.0 has printed, which it derived from the days of the review."""
+    dated = [dataclasses.replace(kept, until=kept.since and date_after(kept.since, days)) for kept in old.kept]
+    return dataclasses.replace(old, kept=dated, last_loss=max(kept.since for kept in dated))
 
 
 def _from_version_1(old: CopyBaseline) -> CopyBaseline:
@@ -70,7 +106,7 @@ def _with_old_point(review: Review, point: Point) -> Review:
         if doubt := _old_doubt(point, copy, baseline):
             baselines[copy.lineage] = dataclasses.replace(baseline, doubts={**baseline.doubts, point.id: doubt})
         copies.append(marked(dataclasses.replace(copy, is_failing=doubt is STAND_IN), doubt))
-    return reviewed(Review(baselines), dataclasses.replace(point, copies=copies))
+    return reviewed(dataclasses.replace(review, data=baselines), dataclasses.replace(point, copies=copies))
 
 
 def _old_doubt(point: Point, copy: Copy, baseline: CopyBaseline) -> Doubt | None:

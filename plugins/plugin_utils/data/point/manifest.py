@@ -26,7 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 VERSION = 2
-REVIEW_VERSION = 2
+REVIEW_VERSION = 3
 #: Begins the lineage of an optional copy, so that retention knows it without reading a manifest.
 OPTIONAL_LINEAGE = "optional-"
 ANY_NODE = "*"
@@ -62,6 +62,26 @@ class Doubt:
     reason: str  #: a clause, such as `it failed verification`
 
 
+@dataclasses.dataclass(frozen=True)
+class WriterTrouble:
+    """What a backup has found wrong with a service that writes to some data."""
+
+    is_failing: bool = False
+    failed_tasks: list[str] = dataclasses.field(default_factory=list)  #: the IDs that Swarm still lists
+
+
+class WriterState(str, enum.Enum):
+    """How the services that write to some data were doing when it was copied, from best to worst."""
+
+    WELL = "well"
+    CRASHED = "crashed"  #: a task had failed since the previous backup
+    FAILING = "failing"
+
+    def is_worse_than(self, other: WriterState) -> bool:
+        order = list(WriterState)
+        return order.index(self) > order.index(other)
+
+
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class Copy(StoredData):
     """The data of one volume or bind mount of one node. The volumes of one dump share a snapshot."""
@@ -84,6 +104,8 @@ class Copy(StoredData):
     flaw: Flaw | None = None  #: the kind of that reason
     is_drained: bool = False  #: whether release 1.2.0 took it for an emptied queue
     is_failing: bool = False  #: whether a service that writes to it was failing; false before release 1.3.0
+    #: By service, without those that have none; empty before release 1.4.0.
+    troubles: dict[str, WriterTrouble] = dataclasses.field(default_factory=dict)
     id_range: str = ""  #: that of its node (host/id_ranges.py); empty before release 1.2.0
     #: Of an optional copy: the IDs of the nodes on which its services may start, or ANY_NODE. Empty if data ties them down.
     eligible_nodes: list[str] = dataclasses.field(default_factory=list)
@@ -264,6 +286,7 @@ class CopySize:
     dump_format: str  #: not empty for a dump
     excludes: list[str]
     files: int | None = None
+    writers: WriterState = WriterState.WELL
 
 
 @dataclasses.dataclass(frozen=True)
@@ -275,6 +298,11 @@ class KeptCopy:
     reason: str  #: a clause, such as `it fell from 20.0 MB to 0 B`
     since: str = ""  #: the point from which its days count; empty until a backup has set it
     with_history: bool = False  #: whether release 1.2.0 protected it together with the older copies
+    until: str = ""  #: its last day in UTC, such as `2026-04-30`. It never moves back
+    renewed: str = ""  #: the last point with a further loss, from which its days count again
+    writers: WriterState = WriterState.WELL
+    is_precaution: bool = False  #: whether its reason is usually harmless, so that no backup warns of it
+    is_removed: bool = False  #: whether the main repository has lost its point. Another one may still have it
 
 
 @dataclasses.dataclass(frozen=True)
@@ -288,6 +316,9 @@ class CopyBaseline:
     failed: list[str] = dataclasses.field(default_factory=list)  #: the points whose copy failed verification
     cleared: str = ""  #: the newest point whose copy passed verification after a failure, or was accepted by the user
     doubts: dict[str, Doubt] = dataclasses.field(default_factory=dict)  #: on its copies in points without a review
+    troubles: dict[str, WriterTrouble] = dataclasses.field(default_factory=dict)  #: those of its last copy
+    last_loss: str = ""  #: the last point in which it had halved, or a service had begun to fail
+    released: str = ""  #: the last point whose backup was told to give up the kept copies
     # Only version 1 sets the following.
     last: CopySize | None = None  #: the newest copy, if that is not `good`
     flaw: Flaw | None = None  #: that of the newest copy
@@ -304,9 +335,13 @@ class CopyBaseline:
         return bool(self.good and self.good.dump_format)
 
     @property
-    def is_unresolved(self) -> bool:
-        """Whether the data was still empty, or its service still failing, at its last backup."""
-        return self.is_failing or bool(self.good and not self.good.size)
+    def losses(self) -> list[KeptCopy]:
+        """The kept copies that are more than a precaution, and that the main repository has."""
+        return [kept for kept in self.kept if not (kept.is_precaution or kept.is_removed)]
+
+    def was_failing(self, service: str) -> bool:
+        """Whether a service was failing at the last backup. Before release 1.4.0, one flag stood for all writers."""
+        return self.troubles.get(service, WriterTrouble()).is_failing if self.troubles else self.is_failing
 
 
 @dataclasses.dataclass(frozen=True)
@@ -318,6 +353,12 @@ class Review:
     days: int = 0  #: for which copies are kept; 0 until a backup has set it
     #: Why it may lack something. Retention does not rely on it then, and the next backup builds it again.
     unread: list[str] = dataclasses.field(default_factory=list)
+    #: By the ID of a point that swarm_prune_all_series has spared for a kept copy, the series that may remove it later.
+    adopted: dict[str, str] = dataclasses.field(default_factory=dict)
+
+    @property
+    def kept_points(self) -> set[str]:
+        return {kept.point for baseline in self.data.values() for kept in baseline.kept}
 
     def of(self, lineage: str) -> CopyBaseline:
         return self.data.get(lineage) or CopyBaseline()

@@ -6,10 +6,8 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Copy,
     CopyBaseline,
@@ -18,43 +16,102 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     KeptCopy,
     Point,
     Review,
-    created_of,
+    WriterState,
+    WriterTrouble,
     days_between,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import ARCHIVE
 
 FAILING = "its service began to fail"
+_CRASHED = "a task of its service failed"
+_NOT_DUMPED = "its files were copied instead of a dump"
+#: Days for which a kept copy may stand for further losses.
+_SHARED_DAYS = 7
+#: A loss that follows another within these days is routine, as in a queue or a rotated log, and causes no warning.
+_ROUTINE_DAYS = 14
 
 
-def reviewed(before: Review, point: Point, given_up: t.Container[str] = ()) -> Review:
-    """The review after a point whose suspect copies are marked. The lineages of `given_up` start afresh."""
+def reviewed(before: Review, point: Point) -> Review:
+    """The review after a point whose suspect copies are marked. Its new kept copies have no date yet."""
     baselines = dict(before.data)
     for copy in point.copies:
         if copy.is_optional or copy.flaw in (Flaw.IN_TRANSIT, Flaw.SUBSTITUTE):  # its size says nothing of a loss
             continue
-        baseline = baselines.get(copy.lineage, CopyBaseline())
-        if copy.lineage in given_up:
-            baseline = dataclasses.replace(baseline, good=None, kept=[], cleared=point.id)
-        size = CopySize(
-            point.id, copy.size, copy.allocated, "dump" * (copy.method == "dump"), copy.excludes, copy.files
-        )
-        baselines[copy.lineage] = _compared(baseline, copy, size)
+        baselines[copy.lineage] = _compared(before.of(copy.lineage), copy, point.id)
     if point.ledger:
         known = {ARCHIVE, *(data.lineage for data in point.ledger.data)}
-        baselines = {lineage: baseline for lineage, baseline in baselines.items() if lineage in known}
+        baselines = {lineage: baseline for lineage, baseline in baselines.items() if lineage in known or baseline.kept}
     return dataclasses.replace(before, data=baselines)
 
 
-def _compared(baseline: CopyBaseline, copy: Copy, size: CopySize) -> CopyBaseline:
+def _compared(baseline: CopyBaseline, copy: Copy, now: str) -> CopyBaseline:
+    dump_format = "dump" if copy.method == "dump" else ""
+    writers = _writer_state(baseline, copy)
+    size = CopySize(now, copy.size, copy.allocated, dump_format, copy.excludes, copy.files, writers)
     previous = baseline.good
-    kept = baseline.kept
     if previous and previous.size:
-        reason = FAILING if copy.is_failing and not baseline.is_failing else loss_between(previous, size)
-        if reason and kept and kept[-1].point == previous.point:  # the last dump of a database that has started afresh
-            kept = [*kept[:-1], dataclasses.replace(kept[-1], reason=reason, since=kept[-1].since and size.point)]
-        elif reason:
-            kept = [*kept, KeptCopy(previous.point, previous.size, reason)]
-    return dataclasses.replace(baseline, good=previous if copy.flaw else size, is_failing=copy.is_failing, kept=kept)
+        loss = FAILING if _begins_to_fail(baseline, copy) else loss_between(previous, size)
+        if reason := loss or _precaution(baseline, copy):
+            new = KeptCopy(previous.point, previous.size, reason, writers=previous.writers, is_precaution=not loss)
+            baseline = _with_kept(baseline, new, now, is_last_dump=copy.flaw is Flaw.STAND_IN)
+    good = previous if copy.flaw else size
+    return dataclasses.replace(baseline, good=good, is_failing=copy.is_failing, troubles=copy.troubles)
+
+
+def _writer_state(baseline: CopyBaseline, copy: Copy) -> WriterState:
+    if copy.is_failing:
+        return WriterState.FAILING
+    return WriterState.CRASHED if _has_new_crash(baseline, copy) else WriterState.WELL
+
+
+def _begins_to_fail(baseline: CopyBaseline, copy: Copy) -> bool:
+    if not baseline.is_failing:
+        return copy.is_failing
+    return any(trouble.is_failing and not baseline.was_failing(name) for name, trouble in copy.troubles.items())
+
+
+def _has_new_crash(baseline: CopyBaseline, copy: Copy) -> bool:
+    """Whether a task has failed since the last backup, of a service that was not failing then."""
+    for name, trouble in copy.troubles.items():
+        known = baseline.troubles.get(name, WriterTrouble()).failed_tasks
+        if set(trouble.failed_tasks).difference(known) and not baseline.was_failing(name):
+            return True
+    return False
+
+
+def _precaution(baseline: CopyBaseline, copy: Copy) -> str:
+    """A clause on an event that is usually harmless, but may hide a broken database; empty if there is none."""
+    if baseline.has_dump and copy.method != "dump" and not copy.flaw:
+        return _NOT_DUMPED
+    return _CRASHED if _has_new_crash(baseline, copy) else ""
+
+
+def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_dump: bool) -> CopyBaseline:
+    """Keep a copy, or renew one that can stand for it. This never drops a kept copy."""
+    kept = {copy.point: copy for copy in baseline.kept}
+    usable = [copy for copy in baseline.kept if not copy.is_removed and copy.point not in baseline.failed]
+    # The new one may be broken already.
+    renewed = [copy for copy in usable if new.writers.is_worse_than(copy.writers)][-1:]
+    if new.writers is not WriterState.WELL:
+        renewed += [copy for copy in usable if copy.writers is WriterState.WELL][-1:]
+    if new.point in kept:  # such as the last dump of a database that has started afresh
+        renewed.append(kept[new.point])
+    elif usable and not is_last_dump and _can_stand_for(usable[-1], new, now):
+        renewed.append(usable[-1])
+    else:
+        kept[new.point] = new
+    kept.update((copy.point, dataclasses.replace(copy, renewed=now)) for copy in renewed)
+    if not new.is_precaution:
+        is_routine = baseline.losses and days_between(baseline.last_loss or now, now) < _ROUTINE_DAYS
+        baseline = dataclasses.replace(baseline, last_loss=now, warned=baseline.warned if is_routine else now)
+    return dataclasses.replace(baseline, kept=list(kept.values()))
+
+
+def _can_stand_for(last: KeptCopy, new: KeptCopy, now: str) -> bool:
+    """Whether the last kept copy makes a further one unnecessary. This bounds the points of a busy queue."""
+    if not last.since or days_between(last.since, now) >= _SHARED_DAYS or last.writers.is_worse_than(new.writers):
+        return False
+    return new.is_precaution or (not last.is_precaution and new.size <= last.size)
 
 
 def loss_between(earlier: CopySize, later: CopySize) -> str:
@@ -69,37 +126,3 @@ def loss_between(earlier: CopySize, later: CopySize) -> str:
     if earlier.files and later.files is not None and later.files <= earlier.files / 2:
         return f"its number of files fell from {earlier.files} to {later.files}"
     return ""
-
-
-def with_expiry(review: Review, now: str, days: int) -> Review:
-    """Start the days of new kept copies at the point `now`, and release those that have expired or are too many."""
-    baselines = dict(review.data)
-    for lineage, baseline in review.data.items():
-        if baseline.kept:
-            is_first = not any(copy.since for copy in baseline.kept)
-            kept = _remaining(baseline, now, days)
-            warned = now if is_first and kept else baseline.warned
-            baselines[lineage] = dataclasses.replace(baseline, kept=kept, warned=warned)
-    return dataclasses.replace(review, data=baselines, days=days)
-
-
-def _remaining(baseline: CopyBaseline, now: str, days: int) -> list[KeptCopy]:
-    kept = []
-    for copy in baseline.kept:
-        is_due = days_between(copy.since or now, now) >= days
-        if baseline.is_unresolved or not is_due:
-            kept.append(
-                dataclasses.replace(copy, since=copy.since or now, with_history=copy.with_history and not is_due)
-            )
-    largest = max(kept, key=lambda copy: copy.size, default=None)
-    return [copy for copy in kept if copy is largest or copy is kept[-1] or copy.with_history]
-
-
-def expiry_of(review: Review, lineage: str, kept: KeptCopy) -> str:
-    """For how long a copy is kept, as a phrase."""
-    if not kept.since:
-        return "until a date that the next backup sets"
-    date = moment_text(moment(created_of(kept.since)) + review.days * 86400)[:10]
-    baseline = review.data[lineage]
-    cause = "its service is failing" if baseline.is_failing else "it is empty"
-    return f"until {date}, and for as long as {cause}" if baseline.is_unresolved else f"until {date}"

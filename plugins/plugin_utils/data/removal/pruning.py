@@ -21,14 +21,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents 
     other_contents,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import with_kept_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, Review, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import reclaiming, retention
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.retention import KeepReason, Series
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import Pruned, RemovedPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, RepositoryListing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_judgement, read_review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 _KEPT = {
@@ -109,10 +110,11 @@ def apply_retention(
             pruned.lines.append(warning(f"restic cannot read {abridged(listing.unreadable)}. {remedy}"))
         return pruned
     listing.require_whole()
-    if judgement.review.unread:
-        pruned.lines.append(warning(f"retention is left to the next backup. {' '.join(judgement.review.unread)}"))
+    # The older manifests stay until a newer one has all their kept copies.
+    if unread := judgement.review.unread or (point.review or Review()).unread:
+        pruned.lines.append(warning(f"retention is left to the next backup. {' '.join(unread)}"))
         return pruned
-    series = Series.of(listing.points, new, rules, takes_all=takes_all)
+    series = Series.of(listing.points, new, rules, judgement.review.adopted, takes_all=takes_all)
     sound = SoundPoints(catalog, listing, series.own, judgement, {new: contents_of(point, judgement)})
     verdict = retention.judge(sound.contents, point, rules, judgement)
     unlisted = listing.snapshots.data.keys() - {listed.id for listed in listing.points}
@@ -186,8 +188,10 @@ def remove_points(
     noted_runs = {note.run for note in notes}
     removed = [point_id for point_id in wanted if point_id in known or point_id in noted_runs]
     lines = []
-    last_copies = list(_last_copies(catalog, listing, removed))
+    judgement = read_judgement(catalog, listing.points)
+    last_copies = list(_last_copies(catalog, listing, judgement, removed))
     if not check_mode:
+        _hand_down_kept_copies(catalog, [point for point in listing.points if point.id not in wanted], judgement.review)
         catalog.forget(listing, wanted, wait=True)
         catalog.forget_notes(notes, wait=True)
         lines = reclaiming.reclaim_now(catalog, listing.notes, wanted, moment_text())
@@ -197,14 +201,35 @@ def remove_points(
     )
 
 
-def _last_copies(catalog: Catalog, listing: RepositoryListing, ids: t.Container[str]) -> t.Iterator[str]:
-    judgement = read_judgement(catalog, listing.points)
+def _hand_down_kept_copies(catalog: Catalog, remaining: t.Sequence[ListedPoint], review: Review) -> None:
+    """Give the newest remaining point the kept copies and dates that only the points to be removed have recorded."""
+    if review.kept_points.isdisjoint(point.id for point in remaining):
+        return
+    left = read_review(catalog, remaining)
+    completed = with_kept_of(left, review)
+    if completed == left:
+        return
+    for heir in remaining:
+        try:
+            catalog.read(heir)
+        except SwarmError:
+            continue
+        catalog.amend(heir, completed)
+        return
+    raise Refused(
+        "record the dates of the kept copies", "no other point can be read", "Check the storage, and run again"
+    )
+
+
+def _last_copies(
+    catalog: Catalog, listing: RepositoryListing, judgement: Judgement, ids: t.Container[str]
+) -> t.Iterator[str]:
     if judgement.review.unread:
         yield f"the copies in the remaining points may not be good. {' '.join(judgement.review.unread)}"
     remaining = SoundPoints(catalog, listing, (other for other in listing.points if other.id not in ids), judgement)
     others = set(remaining.contents.values())
     seen = {_kind(other, judgement) for other in remaining.contents}
-    kept_points = {kept.point for baseline in judgement.review.data.values() for kept in baseline.kept}
+    kept_points = judgement.review.kept_points
     for listed in listing.points:
         if listed.id not in ids:
             continue

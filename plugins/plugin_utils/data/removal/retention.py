@@ -13,6 +13,7 @@ import collections
 import dataclasses
 import enum
 import functools
+import itertools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import (
@@ -33,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     OPTIONAL_LINEAGE,
+    KeptCopy,
     Ledger,
     Point,
     created_of,
@@ -53,7 +55,13 @@ class Series:
 
     @classmethod
     def of(
-        cls, older: t.Iterable[ListedPoint], new: ListedPoint, rules: t.Mapping[str, int], *, takes_all: bool
+        cls,
+        older: t.Iterable[ListedPoint],
+        new: ListedPoint,
+        rules: t.Mapping[str, int],
+        adopted: t.Mapping[str, str],
+        *,
+        takes_all: bool,
     ) -> Series:
         """Split the older points into this run's series and the others.
 
@@ -64,8 +72,27 @@ class Series:
         unrecorded = {point.id: point.created for point in older if not point.series}
         if adopts_unrecorded(rules, unrecorded, any(point.series not in ("", *names) for point in older)):
             names.add("")
-        own = [point for point in older if takes_all or point.series in names]
-        return cls(own, [point for point in older if not takes_all and point.series not in names])
+        series = cls([], [])
+        for point in older:
+            is_own = takes_all or point.series in names or adopted.get(point.id) in names
+            (series.own if is_own else series.other).append(point)
+        return series
+
+
+def with_adoptions(new: Point, older: t.Iterable[ListedPoint], rules: t.Mapping[str, int], *, takes_all: bool) -> Point:
+    """Record which points of other series outlast a pruning of all series for a kept copy, so that they go when it expires."""
+    review = new.review
+    if not review or not (takes_all or review.adopted):
+        return new
+    series = {point.id: point.series for point in older if point.id < new.id}
+    adopted = {point_id: name for point_id, name in review.adopted.items() if point_id in series}
+    if takes_all:
+        staying = kept_by(
+            rules, {point_id: created_of(point_id) for point_id in sorted([new.id, *series], reverse=True)}
+        )
+        spared = sorted(review.kept_points.intersection(series) - staying)
+        adopted.update((point_id, series_of(rules)) for point_id in spared if series[point_id] != series_of(rules))
+    return dataclasses.replace(new, review=dataclasses.replace(review, adopted=adopted))
 
 
 class KeepReason(enum.Enum):
@@ -110,10 +137,7 @@ def judge(
             needed = _needed(item, own, _NEWEST, "") if item in current else {}
         else:
             needed = _needed(item, own, rules, baseline.failing_since)
-        for kept in baseline.kept:  # a repository that lacks that very point keeps the one before
-            earlier = [point for point in own if point.id <= kept.point and SUSPECT + item not in own[point]]
-            needed.update(dict.fromkeys(_kept(earlier, rules if kept.with_history else _NEWEST), KeepReason.KEPT))
-            needed.update((point, KeepReason.KEPT) for point in own if point.id == kept.point)  # even if it is suspect
+        needed.update(dict.fromkeys(_with_kept_copies(item, own, rules, baseline.kept), KeepReason.KEPT))
         for point, reason in needed.items():
             reasons[point].setdefault(reason, []).append(item)
     kept_by_rules = set(_kept(everything, rules))
@@ -144,6 +168,23 @@ def _needed(
     in_turn = [point for point in _kept(newest_first, rules) if point in needed]
     needed.update(dict.fromkeys([*in_turn, *_kept(recent, rules)], KeepReason.LACKING))
     return needed
+
+
+def _with_kept_copies(
+    item: str,
+    newest_first: t.Mapping[ListedPoint, Contents],
+    rules: t.Mapping[str, int],
+    kept_copies: t.Iterable[KeptCopy],
+) -> t.Iterator[ListedPoint]:
+    """The points of kept copies. Where such a copy is suspect, or has never arrived, the good one before it stays."""
+    for kept in kept_copies:
+        exact = [point for point in newest_first if point.id == kept.point]
+        yield from exact
+        if exact or not kept.is_removed:
+            earlier = (
+                point for point, own in newest_first.items() if point.id <= kept.point and SUSPECT + item not in own
+            )
+            yield from _kept(earlier, rules) if kept.with_history else itertools.islice(earlier, 1)
 
 
 def _with_paths_excluded_later(

@@ -133,38 +133,37 @@ def _changed_parts(then: Revision, now: Revision) -> str:
 
 
 def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.Iterator[str]:
-    """Offer the copies from before a possible loss. Of the data of one pause, the command takes the largest loss."""
+    """Offer each copy from before a possible loss. Only the user knows which of them has the wanted data."""
     point = dataclasses.replace(chosen.point, copies=list(copies))
+    review = point.review or Review()
     stored = {listed.id for listed in chosen.points}
-    named = {}
-    restored = []
+    offered = set()
     for group in copied_together(point):
-        newest = {}
+        restored = [copy.selector for copy in group]
         for copy in group:
-            for kept in (point.review or Review()).of(copy.lineage).kept:
+            for kept in review.of(copy.lineage).kept:
                 if kept.point in stored and kept.point < (copy.point or point.id):
-                    newest[copy.selector] = kept
-                    version = f"{kept.point} ({_age(play, kept.point)})"
-                    yield f"{point.describe(copy)} has a kept copy in {version}, from before {kept.reason}"
-        if name := max(newest, key=lambda name: newest[name].size, default=""):
-            named[name] = newest[name].point
-            restored += [copy.selector for copy in group]
-            if len(group) > 1:
-                yield f"{' and '.join(map(point.describe, group))} were copied together, so the command takes them from one point"
-            for other, kept in newest.items():
-                if kept.point != named[name]:
+                    offered.add(copy.lineage)
+                    named = {copy.selector: kept.point}
+                    is_plan = not play.options.get("confirmed")
+                    how = f"add {_points_option(named)}" if is_plan else _command(play, named, restored)
                     yield (
-                        f"The command does not take the kept copy of {other}. "
-                        f"For that one, replace {name}={named[name]} with {other}={kept.point}"
+                        f"{point.describe(copy)} has a kept copy in {kept.point} ({size_text(kept.size)}, "
+                        f"{_age(play, kept.point)}), from before {kept.reason}. To take it, {how}"
                     )
-    if named:
-        yield f"To take the kept copies instead, leave out the unwanted ones, and {_command(play, named, restored)}"
+        if len(group) > 1 and any(copy.lineage in offered for copy in group):
+            yield f"{' and '.join(map(point.describe, group))} were copied together, so an option for one also takes the rest from its point"
+    if len(offered) > 1 and not play.options.get("confirmed"):
+        yield "To take the kept copies of several volumes, join their entries with commas in one option"
+
+
+def _points_option(named: t.Mapping[str, str]) -> str:
+    return _option("swarm_data_points", named, [f"{name}={identifier}" for name, identifier in named.items()])
 
 
 def _command(play: Play, points: t.Mapping[str, str], restored: t.Sequence[str]) -> str:
     """How to take other copies. It repeats the user's earlier choices, because the last -e replaces the others."""
-    named = {**play.shared.swarm_data_points, **points}
-    option = _option("swarm_data_points", named, [f"{name}={identifier}" for name, identifier in named.items()])
+    option = _points_option({**play.shared.swarm_data_points, **points})
     if not play.options.get("confirmed"):
         return f"run {play.command} {option}" if play.command else f"add {option}"
     options = [_option("restore_data", restored, restored), option]

@@ -15,6 +15,7 @@ import json
 import math
 import os
 import shutil
+import tempfile
 import typing as t
 from pathlib import Path
 
@@ -31,7 +32,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.note_tags impor
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_tree
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import directory
@@ -42,8 +43,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Point,
     PointArchive,
+    Review,
     created_of,
     point_id,
+    serial_of,
     tag_value,
     tags_of,
     with_tags,
@@ -52,6 +55,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.notes imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import (
     corrupt_snapshots,
+    is_unreadable_for_good,
     proving_losses,
     read_file,
 )
@@ -60,6 +64,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses i
 POINT_TAG = "quorate-swarm-point"
 #: The additional tag of a point without failures.
 COMPLETE_TAG = "complete"
+#: The tag of a snapshot with a later version of a manifest.
+_AMENDMENT_TAG = "quorate-swarm-amendment-1"
 MANIFEST = "manifest.json"
 ALLOW_NEW = "swarm_data_allow_new_repository"
 _SEAL = "seal"
@@ -202,9 +208,34 @@ class Catalog:
 
     def read(self, listed: ListedPoint) -> Point:
         if listed.snapshot not in self._manifests:
-            text = read_file(self._points, listed.snapshot, MANIFEST)
-            self._manifests[listed.snapshot] = Point.parse(text, listed.id)
+            point = Point.parse(read_file(self._points, listed.snapshot, MANIFEST), listed.id)
+            self._manifests[listed.snapshot] = self._with_amended_review(listed, point)
         return self._manifests[listed.snapshot]
+
+    def _with_amended_review(self, listed: ListedPoint, point: Point) -> Point:
+        for snapshot in self._amendments(listed):
+            try:
+                amended = Point.parse(read_file(self._points, snapshot["id"], MANIFEST), listed.id)
+                return dataclasses.replace(point, review=amended.review)
+            except SwarmError as error:
+                if not is_unreadable_for_good(error):
+                    raise
+        return point
+
+    def _amendments(self, listed: ListedPoint) -> list[dict[str, t.Any]]:
+        """The amendments of a point in the last listing, newest first."""
+        found = with_tags(self.last_listing or (), _AMENDMENT_TAG, *tags_of(listed.cluster_id, listed.id))
+        return sorted(found, key=serial_of, reverse=True)
+
+    def amend(self, listed: ListedPoint, review: Review) -> None:
+        """Store another review for a point, beside its own snapshot."""
+        point = dataclasses.replace(self.read(listed), review=review)
+        serial = max(map(serial_of, self._amendments(listed)), default=0) + 1
+        tags = [_AMENDMENT_TAG, *tags_of(point.cluster_id, point.id), f"serial={serial}"]
+        with self._room(), tempfile.TemporaryDirectory() as staging:
+            Path(staging, MANIFEST).write_text(json.dumps(encode(point), indent=1), encoding="utf-8")
+            _back_up(self._points, point, tags, Path(staging), [MANIFEST])
+        self._manifests[listed.snapshot] = point
 
     def preview(self, point: Point) -> ListedPoint:
         """Let read() return a point that is about to be written."""
@@ -261,7 +292,10 @@ class Catalog:
         wanted = set(ids)
         seals = [snapshot for identifier in ids for snapshot in listing.snapshots.seals.get(identifier, ())]
         data = [snapshot for identifier in ids for snapshot in listing.snapshots.data.get(identifier, ())]
-        manifests = [listed.snapshot for listed in listing.points if listed.id in wanted]
+        manifests = []
+        for listed in listing.points:
+            if listed.id in wanted:
+                manifests += [listed.snapshot, *(snapshot["id"] for snapshot in self._amendments(listed))]
         with self._room():
             self._volumes.forget(seals, prune=False, wait=wait)
             _forget(self._points, manifests, wait=wait)

@@ -53,6 +53,13 @@ def read_review(
     return dataclasses.replace(review, unread=unread)
 
 
+def read_stored_review(catalog: Catalog, listed: t.Iterable[ListedPoint]) -> Review:
+    """The review of these points, without the verifications since the newest one."""
+    unread: list[str] = []
+    review = review_of(_readable(catalog, listed, unread))
+    return dataclasses.replace(review, unread=unread)
+
+
 def _note(subject: str, error: SwarmError, unread: list[str]) -> None:
     """Unless a skipped record is damaged for good, it may say that some copy must be kept."""
     if not is_unreadable_for_good(error):

@@ -13,6 +13,7 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import with_removals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
@@ -191,6 +192,7 @@ def _backups(catalog: Catalog, listed: t.Sequence[ListedPoint], verified: Verifi
             verified=verified.volumes,
             incomplete=[point.id for point in listed if not point.is_complete],
             newest=newest,
+            review=with_removals(judgement.review, {point.id for point in listed}),
             archive_point=next(
                 (point.id for point in unfailed if point.is_complete or catalog.read(point).archive), ""
             ),

@@ -23,15 +23,16 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import other_contents
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DataSnapshots
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import expiry_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Flaw,
     Point,
     PointNode,
     Review,
     tag_value,
+    with_tags,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.review import expiry_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import POINT_TAG, Catalog, listed_points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
@@ -89,12 +90,14 @@ def read_overview(repository: Repository, *, inspect: int, cluster_id: str = "")
     problems: list[str] = []
     try:
         catalog = Catalog(repository)
-        listing = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT).listing("--no-lock", "--tag", POINT_TAG)
+        listing = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT).listing("--no-lock")
     except (SwarmError, OSError) as error:
         return RepositoryOverview(repository.label, [], [str(error)])
     if listing.unreadable:
         problems.append(f"restic cannot read these files in {POINTS}/snapshots: {abridged(listing.unreadable)}.")
-    listed = [point for point in listed_points(listing.snapshots) if cluster_id in ("", point.cluster_id)]
+    catalog.last_listing = listing.snapshots
+    of_all_swarms = listed_points(with_tags(listing.snapshots, POINT_TAG))
+    listed = [point for point in of_all_swarms if cluster_id in ("", point.cluster_id)]
     swarms = sorted({point.cluster_id for point in listed})
     # The data is listed second: a running backup stores it before its point.
     snapshots = _data_snapshots(repository, swarms, problems)
@@ -156,7 +159,7 @@ def _kept(listed: ListedPoint, sample: Point | None, review: Review) -> t.Iterat
             if kept.point != listed.id:
                 continue
             names = [sample.describe(copy) for copy in sample.copies if copy.lineage == lineage] if sample else []
-            yield f"{next(iter(names), 'a volume')}, {expiry_of(review, lineage, kept)}: {kept.reason}"
+            yield f"{next(iter(names), 'a volume')}, {expiry_of(baseline, kept)}: {kept.reason}"
 
 
 def _data_snapshots(repository: Repository, swarms: t.Iterable[str], problems: list[str]) -> dict[str, DataSnapshots]:

@@ -13,6 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import MissingData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import describe
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import expiry_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RECOVERY_GAP, Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
@@ -97,6 +99,29 @@ def check_copies(backups: SwarmBackups) -> Findings:
         yield Finding("data_copy_suspect", "warning", what, subject, remedy=remedy)
 
 
+def check_kept_copies(backups: SwarmBackups) -> Findings:
+    """List the kept copies by volume. The precautions share one finding, because a reboot may cause one for each volume."""
+    ledger = backups.newest.ledger if backups.newest else None
+    names = {known.lineage: f"{known.data} of {known.hostname}" for known in ledger.data} if ledger else {}
+    remedy = "If no data is missing, there is nothing to do. Otherwise the plan of quorate.swarm.restore_data offers each copy"
+    precautions = []
+    for lineage, baseline in backups.review.data.items():
+        name = describe(lineage, names)
+        losses = []
+        for kept in baseline.kept:
+            if kept.is_removed:
+                continue
+            if kept.is_precaution:
+                precautions.append(f"{name} in {kept.point} {expiry_of(baseline, kept)}")
+            else:
+                losses.append(f"its copy in {kept.point} is kept {expiry_of(baseline, kept)}: {kept.reason}")
+        if losses:
+            yield Finding("data_copy_kept", "info", abridged(losses, separator="; "), name, remedy=remedy)
+    if precautions:
+        what = f"copies from before a failed task or an omitted dump are kept: {abridged(precautions, separator='; ')}"
+        yield Finding("data_copy_kept", "info", what, remedy=remedy)
+
+
 def check_selection(data: DataHealth, accepted: AcceptedFindings, unprotected: t.Sequence[DataItem]) -> Findings:
     """Report data that is not backed up.
 
@@ -133,7 +158,7 @@ def check_lost(lost: t.Iterable[MissingData]) -> Findings:
         selector = shlex.quote(f"service/{name}")
         remedy = (
             f"Restore it: ansible-playbook quorate.swarm.restore_data -e restore_data={selector}. "
-            f"Or give it up: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
+            f"Or give up all missing data of the service: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
         )
         yield Finding("data_lost", "error", abridged(dict.fromkeys(sentences), separator=". "), name, remedy=remedy)
 

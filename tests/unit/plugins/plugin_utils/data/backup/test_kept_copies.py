@@ -5,7 +5,10 @@
 
 from __future__ import annotations
 
+import datetime
 import json
+import re
+from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -16,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import read_overview
 from ansible_collections.quorate.swarm.tests.unit import data_history
 from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
-from ansible_collections.quorate.swarm.tests.unit.data_swarms import app
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, mount
 
 MB = 10**6
 LAST_1 = {"keep_last": 1}
@@ -63,7 +66,7 @@ def crash(swarm):
         pytest.param([215, 0, 200, 200], [0], [1], id="emptied and initialized"),
         pytest.param([103, 28, 28], [0], [1], id="initialized between two backups"),
         pytest.param([20, 10], [0], [1], id="exactly half"),
-        pytest.param([5, 0, 9, 0, 3, 0, 4, 0], [2, 6], [1], id="an inbox: the largest and the newest"),
+        pytest.param([5, 0, 9, 0, 3, 0, 4, 0], [0, 2], [1], id="an inbox: within a week only larger ones"),
         pytest.param([20, 11, 12, 7], [], [], id="tidied"),
         pytest.param([0, 0, 5], [], [], id="unused at first"),
     ],
@@ -92,7 +95,7 @@ def test_a_new_exclude_and_a_change_of_method_are_no_loss(swarm):
 @pytest.mark.parametrize(("options", "days"), [({}, 90), ({"kept_copy_days": 10}, 10)])
 def test_it_expires_and_the_next_loss_warns_again(swarm, options, days):
     full = nights(swarm, 8 * MB, 4 * MB, **options)[0]
-    nights(swarm, 4 * MB, days=days - 1, **options)
+    nights(swarm, 4 * MB, days=days, **options)
     assert full.id in swarm.ids()
     nights(swarm, 4 * MB, **options)
     assert len(swarm.ids()) == 1 and warned(nights(swarm, MB, **options)) == [0]
@@ -159,11 +162,11 @@ def test_the_warning_the_list_and_a_removal_name_it(swarm, monkeypatch):
     assert line.startswith(f"{full.id} has the copy of volume db of w1")
 
 
-def test_a_removed_copy_does_not_take_the_place_of_the_largest(swarm):
+def test_a_removed_copy_stands_for_no_other(swarm):
     largest = nights(swarm, 90 * MB, 8 * MB)[0]
     pruning.remove_points(swarm.catalog(), [largest.id], [], check_mode=False)
-    points = nights(swarm, 8 * MB, 4 * MB, 0)
-    assert left(swarm, points) == [0, 1, 2]
+    points = nights(swarm, 8 * MB, 4 * MB)
+    assert left(swarm, points) == [0, 1]
 
 
 def test_a_night_that_cannot_read_the_review_loses_no_kept_copy(swarm, monkeypatch):
@@ -199,7 +202,7 @@ def test_the_copies_that_release_1_2_0_protects_get_their_days_from_the_upgrade(
     assert [copy.point for copy in swarm.read().copies] == ["", ""]
     later = nights(swarm, MB, days=200, keep=rules) + nights(swarm, MB, MB, MB, MB, days=22, keep=rules)
     assert (left(swarm, points), warned(later)) == ([0, 1], [0])
-    nights(swarm, MB, days=2, keep=rules)
+    nights(swarm, MB, days=3, keep=rules)
     assert not left(swarm, points)
 
 
@@ -233,3 +236,174 @@ def test_another_selection_costs_no_history_until_it_has_lasted(swarm):
     assert left(swarm, points) == [0, 1, 2]
     nights(swarm, MB, days=3, keep=rules, select="wiki")
     assert left(swarm, points) == [2]
+
+
+def remove(swarm, *points):
+    pruning.remove_points(swarm.catalog(), [point.id for point in points], [], check_mode=False)
+
+
+def restart(swarm, task_id):
+    """Let db run, long after a task has failed."""
+    service = swarm.apps["db"] = app("db", "db")
+    service.tasks[0]["Status"]["Timestamp"] = "2026-01-01T00:00:00Z"
+    service.tasks.append({**service.tasks[0], "ID": task_id, "DesiredState": "shutdown", "Status": {"State": "failed"}})
+
+
+def add_failed_job(swarm):
+    swarm.run("import", "w1", source="db")
+    swarm.apps["import"] = app("import", "db")
+    swarm.apps["import"].tasks[0].update(DesiredState="shutdown", Status={"State": "failed"})
+
+
+def assert_kept_as_printed(swarm, point_id, printed, **options):
+    """The point outlasts a backup in the last hour of the printed day, and no further one."""
+    day = re.search(r"until ([-\d]+)", printed)[1]
+    swarm.now = datetime.datetime.fromisoformat(f"{day}T23:00:00+00:00")
+    swarm.back_up(hours=0, **{"keep": LAST_1, **options})
+    assert point_id in swarm.ids()
+    swarm.back_up(hours=1, **{"keep": LAST_1, **options})
+    assert point_id not in swarm.ids()
+
+
+@pytest.mark.parametrize(
+    "options", [{}, {"kept_copy_days": 1}, {"give_up": ["service/db"]}, {"select": "wiki"}], ids=str
+)
+def test_the_printed_date_holds_whatever_later_runs_are_given(swarm, options):
+    full, shrunk = nights(swarm, 8 * MB, MB)
+    assert_kept_as_printed(swarm, full.id, *suspect_warnings(shrunk), **options)
+
+
+def test_a_copy_that_outlasts_the_pruning_of_its_series_still_expires(swarm):
+    full, shrunk = nights(swarm, 8 * MB, MB, keep={"keep_last": 5})
+    nights(swarm, MB, takes_all=True)
+    assert_kept_as_printed(swarm, full.id, *suspect_warnings(shrunk))
+
+
+def test_expiry_takes_no_point_from_another_schedule(swarm):
+    (monthly,) = nights(swarm, 8 * MB, keep={"keep_monthly": 12})
+    nights(swarm, MB, MB, MB, days=100)
+    assert monthly.id in swarm.ids()
+
+
+def test_the_date_outlasts_the_points_that_have_recorded_it(swarm):
+    full, shrunk, newest = nights(swarm, 8 * MB, MB, MB)
+    remove(swarm, newest)
+    nights(swarm, 8 * MB)
+    assert_kept_as_printed(swarm, full.id, *suspect_warnings(shrunk))
+    assert len(swarm.points.stored) == 1
+
+
+@pytest.mark.parametrize("name", ["released/1.3.0/kept-copies.json", "kept-copies-review-3.json"])
+def test_recorded_kept_copies_keep_their_dates(swarm, name):
+    recorded = json.loads((Path(data_history.__file__).with_name("fixtures") / name).read_text())
+    nights(swarm, 9000, 4000, 1000, days=10, keep={})  # the same data snapshots and lineage records
+    swarm.points.stored.clear()
+    for point in recorded["points"]:
+        swarm.points.add(point["tags"], {"manifest.json": json.dumps(point["manifest"]).encode()})
+    assert len(recorded["printed"]) == 2
+    for point_id, (printed,) in sorted(recorded["printed"].items()):
+        assert_kept_as_printed(swarm, point_id, printed, kept_copy_days=5)
+
+
+@pytest.mark.parametrize("days", [1, 100])
+def test_the_sound_copy_stays_as_long_as_a_larger_broken_one(swarm, days):
+    (sound,) = nights(swarm, 102 * MB)
+    crash(swarm)
+    nights(swarm, 103 * MB, 103 * MB, days=days)
+    del swarm.apps["db"]
+    nights(swarm, 30 * MB, 30 * MB, days=90)
+    assert sound.id in swarm.ids()
+
+
+def test_a_broken_copy_does_not_stand_for_the_data_of_a_fresh_setup(swarm):
+    nights(swarm, 102 * MB)
+    crash(swarm)
+    nights(swarm, 103 * MB)
+    del swarm.apps["db"]
+    fresh = nights(swarm, 30 * MB, MB)[0]
+    assert fresh.id in swarm.ids()
+
+
+def test_a_copy_that_stands_for_a_later_loss_gets_its_days(swarm):
+    points = nights(swarm, 8 * MB, 4 * MB, MB, days=6) + nights(swarm, MB, days=90)
+    assert left(swarm, points) == [0, 3]
+
+
+@pytest.mark.parametrize(("days", "warnings"), [(7, [1]), (21, [1, 2, 3])])
+def test_only_a_routine_loss_causes_no_warning(swarm, days, warnings):
+    points = nights(swarm, 8 * MB, 4 * MB, 2 * MB, MB, days=days)
+    assert (left(swarm, points), warned(points)) == ([0, 1, 2, 3], warnings)
+
+
+def test_a_slow_crash_loop_keeps_the_copy_from_before_and_one_a_week(swarm):
+    points = nights(swarm, MB)
+    for night in range(10):
+        restart(swarm, f"task-{night}")
+        points += nights(swarm, MB + night)
+    assert (left(swarm, points), warned(points)) == ([0, 7, 10], [])
+    nights(swarm, MB, days=91)
+    assert not left(swarm, points)
+
+
+def test_a_precaution_hides_no_loss(swarm):
+    points = nights(swarm, 8 * MB)
+    restart(swarm, "rebooted")
+    points += nights(swarm, 8 * MB, 8 * MB, MB)
+    assert (left(swarm, points), warned(points)) == ([0, 2, 3], [3])
+
+
+def test_the_last_dump_of_a_service_that_is_scaled_to_0_stays(swarm):
+    points = nights(swarm, MB, swarm_data_services=DUMP)
+    swarm.apps["db"] = app("db", "db", on=())
+    points += nights(swarm, MB, MB, swarm_data_services=DUMP)
+    assert (left(swarm, points), warned(points)) == ([0, 2], [])
+
+
+def test_a_crash_counts_although_another_writer_is_failing(swarm):
+    add_failed_job(swarm)
+    points = nights(swarm, MB, MB)
+    crash(swarm)
+    points += nights(swarm, MB, MB)
+    assert (left(swarm, points), warned(points)) == ([1, 3], [2])
+
+
+def test_a_failed_job_does_not_make_the_files_of_a_dumped_service_suspect(swarm):
+    nights(swarm, MB, swarm_data_services=DUMP)
+    add_failed_job(swarm)
+    nights(swarm, MB, MB, swarm_data_services=DUMP)
+    assert [(copy.point, copy.suspect) for copy in swarm.read().copies] == [("", "")] * 2
+
+
+def give_up_as_printed(swarm, message, **options):
+    return swarm.back_up(keep=LAST_1, give_up=re.findall(r"give_up=(\w+/\w+)", message), **options).point
+
+
+@pytest.mark.parametrize("is_noticed_before", [True, False])
+def test_the_remedy_for_a_lost_volume_costs_another_volume_nothing(swarm, is_noticed_before):
+    swarm.apps["db"] = app("db", "db", mount("thumbs", "/thumbs"))
+    swarm.data["w1"]["thumbs"] = Stored("old")
+    nights(swarm, 8 * MB)
+    swarm.data["w1"]["thumbs"] = Stored("new")
+    full, failed = nights(swarm, 8 * MB, MB if is_noticed_before else 8 * MB)
+    swarm.data["w1"]["db"].size = MB
+    assert give_up_as_printed(swarm, *failed.failures).is_complete
+    assert (full if is_noticed_before else failed).id in swarm.ids()
+
+
+def test_preferring_the_files_of_a_crash_gives_up_no_kept_copy(swarm):
+    points = nights(swarm, 8 * MB, MB, swarm_data_services=DUMP)
+    crash(swarm)
+    (crashed,) = nights(swarm, MB, swarm_data_services=DUMP)
+    accepted = give_up_as_printed(swarm, *suspect_warnings(crashed), swarm_data_services=DUMP)
+    assert (left(swarm, points), warned([accepted])) == ([0, 1], [])
+
+
+@pytest.mark.parametrize("has_older", [False, True])
+def test_a_loss_after_the_last_copy_was_removed_keeps_the_one_before(swarm, has_older):
+    rules = {"keep_last": 3}
+    *older, last = nights(swarm, *[8 * MB] * (1 + has_older), keep=rules)
+    swarm.back_up("wiki", keep=rules)
+    remove(swarm, last)
+    shrunk = nights(swarm, MB, MB, MB, keep=rules)[0]
+    announced = re.findall(r"(\w+) is kept", " ".join(suspect_warnings(shrunk)))
+    assert announced == [point.id for point in older] == swarm.ids()[:-3]

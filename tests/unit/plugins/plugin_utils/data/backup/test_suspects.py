@@ -250,7 +250,7 @@ def test_the_only_volume_of_a_service_that_was_never_seen_running_is_missed(swar
 
 
 @pytest.mark.parametrize(
-    ("previous", "uptime", "is_kept"), [("failed", 1, True), ("failed", 600, False), ("shutdown", 1, False)]
+    ("previous", "uptime", "is_kept"), [("failed", 1, True), ("failed", 600, True), ("shutdown", 1, False)]
 )
 def test_a_service_that_is_seen_between_two_crashes_keeps_the_copy_from_before(swarm, previous, uptime, is_kept):
     (good,) = nights(swarm, MB, keep=LAST_1)

@@ -293,7 +293,7 @@ def test_retention_does_not_count_the_points_of_another_swarm(swarm):
     back_up(swarm, 2, keep=LAST_2)
     older, new = sorted(swarm.catalog().listed(), key=lambda point: point.id)
     foreign = dataclasses.replace(older, cluster_id="green")
-    assert retention.Series.of([older, foreign], new, LAST_2, takes_all=True).own == [older]
+    assert retention.Series.of([older, foreign], new, LAST_2, {}, takes_all=True).own == [older]
 
 
 def test_data_whose_point_id_has_no_date_is_never_overdue(swarm):

@@ -261,35 +261,22 @@ def test_the_plan_says_what_has_changed_since_older_data(swarm, change, words):
 
 
 @pytest.mark.parametrize("is_confirmed", [False, True])
-def test_one_command_takes_all_kept_copies(swarm, is_confirmed):
+def test_each_kept_copy_has_an_option_that_takes_it(swarm, is_confirmed):
     with_inbox(swarm)
     swarm.run("photos", "w1")
     night(swarm, 1, {"media": 9000})
     night(swarm, 2, {"photos": 0})
-    night(swarm, 3, {"inbox": 0})
-    night(swarm, 4, {"media": 0})
+    night(swarm, 3, {"inbox": 0, "photos": 5000})
+    night(swarm, 4, {"media": 0, "photos": 0})
     plan = plan_of(swarm, "ansible-playbook site.yml", confirmed=is_confirmed)
-    assert not any("WARNING" in line for line in plan) and sum("has a kept copy" in line for line in plan) == 3
-    (words,) = (shlex.split(line[line.index("ansible-playbook") :]) for line in plan if "swarm_data_points" in line)
-    named = check_type_dict(words[-1].removeprefix("swarm_data_points="))
-    assert after_disaster(swarm, named=named) == {"photos": 1, "media": 3, "inbox": 3}
-    if is_confirmed:
-        assert words[1] == "quorate.swarm.restore_data"
-        assert set(words[3].removeprefix("restore_data=").split(",")) == {
-            "volume/photos",
-            "volume/media",
-            "volume/inbox",
-        }
-    else:
-        assert words[1:-1] == ["site.yml", "-e"]
-
-
-@pytest.mark.parametrize("is_same_night", [False, True])
-def test_the_plan_names_a_kept_copy_that_its_command_cannot_take(swarm, is_same_night):
-    with_inbox(swarm)
-    night(swarm, 1, {"inbox": 9000})
-    night(swarm, 2, {} if is_same_night else {"media": 0})
-    night(swarm, 3, {"media": 0, "inbox": 0})
-    hints = [line for line in plan_of(swarm, "ansible-playbook site.yml") if "does not take" in line]
-    restored = [after_disaster(swarm, named=check_type_dict(hint.split()[-1])) for hint in hints]
-    assert restored == ([] if is_same_night else [{"media": 1, "inbox": 1}])
+    assert not any("WARNING" in line for line in plan)
+    restored = []
+    for line in (line for line in plan if "has a kept copy" in line):
+        words = shlex.split(line)
+        found = after_disaster(swarm, named=check_type_dict(words[-1].removeprefix("swarm_data_points=")))
+        restored.append((words[1], found["photos"], found["media"], found["inbox"]))
+        assert ("quorate.swarm.restore_data" in words) is is_confirmed
+        if is_confirmed:
+            older = {f"volume/{name}" for name, number in found.items() if number < 4}
+            assert set(words[-3].removeprefix("restore_data=").split(",")) == older
+    assert sorted(restored) == [("inbox", 4, 2, 2), ("media", 4, 3, 3), ("photos", 1, 4, 4), ("photos", 3, 4, 4)]

@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A kept copy stays until its printed date in a secondary repository, whatever becomes of the main one."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+from interpreter import Run
+from simulated.restic import Restic
+from test_point_copy_runs import Scene, fail
+
+FULL = "first queue"
+
+
+class Nights(Scene):
+    def night(self, day, content, keep_last=1, **variables):
+        self.site.world.hosts["m1"]["data"]["queue-1"] = content
+        variables.setdefault("backup_data_kept_copy_days", 10)
+        run = self.back_up(day, self.copy("far", keep_last=keep_last), **variables)
+        assert not run.failures
+        return run
+
+    def has_full_copy(self):
+        return any(snapshot["files"].get("content") == FULL for snapshot in self.snapshots("far", "volumes").values())
+
+    def remove_from_main(self, position):
+        snapshots = self.snapshots("repository", "points").values()
+        ids = sorted(json.loads(snapshot["files"]["manifest.json"])["id"] for snapshot in snapshots)
+        options = {**self.options, "remove_points_ids": [ids[position]], "remove_points_confirmed": True}
+        assert not Run(self.site.world, "remove_points", options).failures
+
+    def replace_main(self):
+        self.options["swarm_data_repository"]["repository"] += "-new"
+
+
+@pytest.fixture
+def nights(tmp_path):
+    scene = Nights(tmp_path)
+    scene.night(1, FULL)
+    return scene
+
+
+@pytest.mark.parametrize("event", ["new", "rolled back", "kept point removed", "newest point removed"])
+def test_the_date_holds_after_a_change_to_the_main_repository(nights, event, tmp_path):
+    main = nights.site.controller / "repository"
+    shutil.copytree(main, tmp_path / "earlier")
+    assert "is kept until 2026-01-12" in " ".join(nights.night(2, "x").lines)
+    if event == "new":
+        nights.replace_main()
+    elif event == "rolled back":
+        shutil.rmtree(main)
+        shutil.copytree(tmp_path / "earlier", main)
+    else:
+        nights.remove_from_main(0 if event == "kept point removed" else -1)
+    for day in (3, 12, 13):
+        nights.night(day, "other content", backup_data_kept_copy_days=1)
+        assert nights.has_full_copy() is (day <= 12)
+
+
+def test_a_loss_that_a_new_main_repository_cannot_see_is_kept_until_it_is_given_up(nights):
+    nights.replace_main()
+    for day in (2, 20):
+        nights.night(day, "")
+    assert nights.has_full_copy()
+    nights.night(21, "", backup_data_give_up=["volume/queue-1"])
+    assert not nights.has_full_copy()
+
+
+def test_a_failed_read_of_the_secondary_forgets_no_date(nights, monkeypatch):
+    nights.night(2, "x")
+    nights.replace_main()
+    earlier = {snapshot["id"] for snapshot in nights.snapshots("far", "points").values()}
+    read = Restic.read
+    with monkeypatch.context() as patch:
+        patch.setattr(Restic, "read", lambda restic, words: fail() if earlier & set(words) else read(restic, words))
+        assert "retention is left to the next backup" in " ".join(nights.night(3, "x").lines)
+    for day in (4, 12, 13):
+        nights.night(day, "x")
+        assert nights.has_full_copy() is (day <= 12)
+
+
+def test_it_expires_there_after_a_change_of_rules(nights):
+    nights.night(2, "x")
+    for day in (3, 12, 13):
+        nights.night(day, "x", keep_last=2, swarm_prune_all_series=day == 3)
+        assert nights.has_full_copy() is (day <= 12)
+
+
+def test_health_lists_it_until_its_point_is_removed(nights):
+    def findings():
+        (swarm,) = Run(nights.site.world, "health", nights.options).answers["quorate_health"]["swarms"]
+        return [finding for finding in swarm["findings"] if finding["id"] == "data_copy_kept"]
+
+    nights.night(2, "x")
+    (finding,) = findings()
+    assert (finding["severity"], finding["object"]) == ("info", "volume queue-1 of m1")
+    assert "until 2026-01-12" in finding["what"]
+    nights.remove_from_main(0)
+    assert not findings()

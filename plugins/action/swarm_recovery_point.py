@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+    all_other_repositories,
     main_repository,
     other_repositories,
     repository_in_use,
@@ -34,10 +35,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RecordedResults, StoredPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import ALLOW_NEW, Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence, reading
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence, reading, sharing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
@@ -121,7 +122,7 @@ class ActionModule(ActionBase):
             return evidence.status(catalog, args["cluster_ids"], other_repositories(settings, catalog.repository))
         if step == "record":
             records = [decode(VerificationRecord, record, "records") for record in args["records"]]
-            recorded = evidence.record(catalog, records, check_mode=check_mode)
+            recorded = _record(catalog, records, settings, check_mode=check_mode)
             for problem in recorded.problems:
                 self._display.warning(printable(problem))
             others = other_repositories(settings, catalog.repository)
@@ -153,6 +154,17 @@ def _known_places(args: Json, settings: Settings) -> set[str]:
 
 def _labels(swarms: t.Iterable[Json]) -> set[str]:
     return {label for swarm in swarms for label in swarm["spec"]["labels"]}
+
+
+def _record(
+    catalog: Catalog, records: t.Sequence[VerificationRecord], settings: Settings, *, check_mode: bool
+) -> RecordedResults:
+    """Store verification results in the repository that was read, and in the others as far as they hold there."""
+    own = evidence.record(catalog, records, check_mode=check_mode)
+    if check_mode:
+        return own
+    shared = sharing.share(records, all_other_repositories(settings, catalog.repository))
+    return RecordedResults([*own.problems, *shared.problems], changed=own.changed or shared.changed)
 
 
 def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool) -> object:

@@ -92,6 +92,10 @@ trials:
       type: str
     problem: {description: "The cause, with the end of the command's output. Empty if there is none.", type: str}
     limitation: {description: What a check that passed has not covered., type: str, version_added: 1.2.0}
+    is_rejected:
+      description: Whether the restore or check command failed on data that arrived intact, so that the storage is not the cause.
+      type: bool
+      version_added: 1.4.0
 steps: {description: The C(step) and the C(seconds) of each trial., returned: success, type: list, elements: dict}
 """
 

@@ -21,6 +21,7 @@ class TrialResult:
     result: t.Literal["checked", "restored", "read", "failed", "untested"]
     problem: str = ""
     limitation: str = ""  #: what a check that passed has not covered
+    is_rejected: bool = False  #: whether the restore or check command has failed on data that arrived intact
 
 
 @dataclasses.dataclass(frozen=True)

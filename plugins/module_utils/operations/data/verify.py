@@ -11,7 +11,7 @@ import shutil
 import typing as t
 from pathlib import Path
 
-from ...archive.proof import shows_damage
+from ...archive.proof import rejects_copy, shows_damage
 from ...data.docker_command import OneOff
 from ...data.locations import Volumes
 from ...data.lock import hold_data_lock
@@ -78,7 +78,8 @@ class DataVerification:
         except Refused as error:
             return TrialResult("untested", str(error))
         except CopyFailed as error:
-            return TrialResult("failed" if shows_damage(error) else "untested", str(error))
+            is_rejected = isinstance(error, BadCopy) and rejects_copy(error)
+            return TrialResult("failed" if shows_damage(error) else "untested", str(error), is_rejected=is_rejected)
         return TrialResult(
             "checked" if trial["check"] else "restored", limitation=abridged(limitations, separator="; ")
         )

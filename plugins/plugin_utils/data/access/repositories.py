@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import re
@@ -83,7 +84,17 @@ def other_repositories(settings: Settings, used: Repository) -> list[Repository]
         parsed = [entry.parsed for entry in copies_of(settings.get(COPIES), used)]
     except (AnsibleError, SwarmError):
         return []
-    return [repository for repository in parsed if isinstance(repository, Repository)]
+    return [other for other in parsed if isinstance(other, Repository) and other.variable != used.variable]
+
+
+def all_other_repositories(settings: Settings, used: Repository) -> list[Repository]:
+    """Like other_repositories(), and with the main repository if that is valid and not in use."""
+    others = other_repositories(settings, used)
+    with contextlib.suppress(AnsibleError, SwarmError):
+        main = main_repository(settings)
+        if _identities(main).isdisjoint(_identities(used)):
+            others.insert(0, main)
+    return others
 
 
 def repository_in_use(settings: Settings) -> Repository:

@@ -32,6 +32,8 @@ class Verified:
     result: t.Literal["checked", "restored", "failed"]
     #: True if `restored` stands for a copy that was read without being written.
     is_only_read: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    #: True if a restore or check command has `failed` on intact data. That holds in every repository with the copy.
+    is_rejected: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 
     @property
     def data(self) -> LocalData:
@@ -63,6 +65,10 @@ class VerificationRecord:
         """The IDs of the points whose archive has failed verification."""
         return {entry.point for entry in self.volumes if entry.kind == ARCHIVE and entry.result == "failed"}
 
+    @property
+    def has_rejections(self) -> bool:
+        return any(entry.is_rejected for entry in self.volumes)
+
     def updated(self, new: t.Iterable[Verified]) -> VerificationRecord:
         """Replace the entries of these volumes, and keep the others. A failure stays until the same copy passes."""
         failed = {_key(entry)[:-1] for entry in self.volumes if entry.result == "failed"}
@@ -76,6 +82,21 @@ class VerificationRecord:
             if earlier.result == "failed" or ends_failures or volume not in renewed:
                 entries.setdefault(_key(earlier), earlier)
         return VerificationRecord(self.cluster_id, [entries[key] for key in sorted(entries)])
+
+    def applicable(self, foreign: t.Iterable[Verified]) -> list[Verified]:
+        """The results from another repository that also hold here: rejections, and the passes that follow one.
+
+        Any other failure may lie with the storage of one repository, so it is neither taken over nor replaced.
+        """
+        rejected_volumes = {_key(entry)[:-1] for entry in self.volumes if entry.is_rejected}
+        damaged_copies = {_key(entry) for entry in self.volumes if entry.result == "failed" and not entry.is_rejected}
+        found = []
+        for entry in foreign:
+            has_passed = entry.result != "failed" and not entry.is_only_read
+            ends_rejection = has_passed and _key(entry)[:-1] in rejected_volumes
+            if (entry.is_rejected or ends_rejection) and _key(entry) not in damaged_copies:
+                found.append(entry)
+        return found
 
     def within(self, points: t.Container[str]) -> VerificationRecord:
         """Drop the entries of removed points, except the newest of each volume."""

@@ -18,10 +18,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verificat
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.forecast import forecast
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.history import PointHistory, Wanted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
-
-#: Seconds for a read in another repository, whose outage must not delay the run.
-_READ_TIMEOUT = 15
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import (
+    FOREIGN_TIMEOUT,
+    VerificationStore,
+)
 
 
 def read_readiness(
@@ -54,7 +54,7 @@ def with_passes_in(others: t.Iterable[Repository], cluster_id: str, own: t.Seque
     found = list(own)
     for repository in others:
         with contextlib.suppress(SwarmError, OSError):  # its data then counts as untested
-            for entry in VerificationStore(repository, timeout=_READ_TIMEOUT).read(cluster_id).volumes:
+            for entry in VerificationStore(repository, timeout=FOREIGN_TIMEOUT).read(cluster_id).volumes:
                 if entry.result != "failed" and (entry.hostname, entry.data) not in failed:
                     found.append(entry)
     return found

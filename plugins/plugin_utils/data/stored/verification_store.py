@@ -13,12 +13,15 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import serial_of, tag_value, with_tags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import is_unreadable_for_good
 
 TAG = "quorate-swarm-verification"
+#: Seconds for a read in another repository, whose outage must not delay the run.
+FOREIGN_TIMEOUT = 15
 _FILE = "verification.json"
 
 
@@ -56,7 +59,9 @@ class VerificationStore:
         """Add results to the record of their swarm, which has these points. `directory` is empty and temporary."""
         try:
             record = self.read(new.cluster_id).updated(new.volumes)
-        except BadArchive:
+        except SwarmError as error:
+            if not is_unreadable_for_good(error):
+                raise
             record = new
         if points is not None:
             record = record.within(points)

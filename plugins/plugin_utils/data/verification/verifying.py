@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
@@ -67,6 +68,7 @@ class CopyVerdict:
     result: str  #: as in TrialResult
     problem: str
     limitation: str = ""  #: as in TrialResult
+    is_rejected: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: likewise
 
     def __str__(self) -> str:
         name = f"{self.kind} {self.source} of {self.hostname}{' (LIVE copy)' if self.method == 'live' else ''}"
@@ -175,7 +177,9 @@ class PointVerification:
         # A good copy that is mounted beside a suspect one is tried twice. Its first result counts.
         unique: dict[CopyVerdict, CopyVerdict] = {}
         for verdict in found:
-            unique.setdefault(dataclasses.replace(verdict, result="", problem="", limitation=""), verdict)
+            unique.setdefault(
+                dataclasses.replace(verdict, result="", problem="", limitation="", is_rejected=None), verdict
+            )
         return list(unique.values())
 
 
@@ -205,6 +209,7 @@ def _verdict(host: str, point: Point, copy: Copy, trial: RestoreTrial, result: T
         result=result.result,
         problem=f"service {trial.service}: {result.problem}" if trial.service and result.problem else result.problem,
         limitation=result.limitation,
+        is_rejected=result.is_rejected or None,
     )
 
 
@@ -254,6 +259,7 @@ def records_of(
                 verdict.recovery_point,
                 result,
                 is_only_read=verdict.result == "read" or None,
+                is_rejected=verdict.is_rejected,
             )
             entries[verdict.cluster_id].append(entry)
     return [VerificationRecord(cluster_id, []).updated(own) for cluster_id, own in entries.items()]

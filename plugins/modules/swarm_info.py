@@ -325,6 +325,11 @@ workloads:
       description: By the ID of a server, the IDs of the nodes with an ended task that its restart policy leaves down.
       type: dict
       version_added: 1.3.0
+    possibly_finished:
+      description: IDs of the services that only resemble servers, and are down after an exit with status 0.
+      type: list
+      elements: str
+      version_added: 1.4.0
     anchors:
       description: By the ID of a finished job, the IDs of the nodes whose removal makes Swarm run it again.
       type: dict

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 
 import pytest
@@ -193,7 +194,14 @@ def test_a_restore_starts_exited_servers_and_restarts_clients_that_gave_up(lab_f
         create(manager, "cache", server, on_failure, "--label=quorate.swarm.job=false", volume="cache", where=anywhere)
         create(manager, "migrate", "echo run >>/data/migrate", on_failure)
         worker = lab.hosts["w1"]
-        wait_until(lambda: running(worker) == ["app", "cache"] and lines(worker, "migrate"))
+        # It runs its image's default command on a volume, as a database does.
+        worker.docker(
+            "commit", worker.docker("create", "busybox", "sh", "-c", "echo run >>/data/seed").strip(), "seed:1"
+        )
+        pin = f"--constraint=node.id=={worker.docker('info', '--format={{.Swarm.NodeID}}').strip()}"
+        mount = "--mount=source=data,target=/data"
+        manager.docker("service", "create", "--name=seed", "-d", "--no-resolve-image", on_failure, pin, mount, "seed:1")
+        wait_until(lambda: running(worker) == ["app", "cache"] and lines(worker, "migrate") and lines(worker, "seed"))
         manager.docker("node", "update", "--availability=active", "m1")
         wait_until(lambda: running(manager) == ["agent", "api", "api", "db", "web"])
         for host, name in ((manager, "agent"), (worker, "cache")):
@@ -210,7 +218,12 @@ def test_a_restore_starts_exited_servers_and_restarts_clients_that_gave_up(lab_f
 
         assert "given up during the restore: api, app, web" in restored.stdout
         assert "cache had exited with status 0, and will be started again" in restored.stdout
-        assert "7 services checked, no problems" in restored.stdout
+        assert "seed had exited with status 0, and will not be started" in restored.stdout
+        assert "8 services checked" in restored.stdout
+        assert set(re.findall(r"(?:WARNING|FAILED) (\w+_\w+) \((.+?)\)", restored.stdout)) == {
+            ("service_below_replicas", "seed")
+        }
+        assert "--force seed" in restored.stdout and lines(worker, "seed") == ["run"]
         assert (running(manager), running(worker)) == (["agent", "api", "api", "db", "web"], ["app", "cache"])
         assert (lines(worker, "app"), lines(worker, "migrate")) == (["run"] * 3, ["run"])
         assert not [line for line in leftovers(manager) if "parked" in line or "placing" in line]

@@ -15,7 +15,7 @@ import typing as t
 from ..encoding import Json
 from .model import Task, is_job, replicas_of, seconds_since
 from .placement import REPLACED, is_active
-from .purpose import Purpose, is_scheduled, purpose_of, restart_condition, restart_policy
+from .purpose import Purpose, is_presumed_server, is_scheduled, purpose_of, restart_condition, restart_policy
 from .running_tasks import by_position, is_crash_looping, is_restarted
 
 #: States of a task that has had a container with its volumes.
@@ -113,6 +113,13 @@ def abandoned_tasks(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
         return ended
     vacant = replicas_of(spec) - len({task.slot for task in tasks if is_active(task)})
     return sorted(ended, key=lambda task: task.slot)[: max(0, vacant)]  # a slot that was scaled away keeps its task
+
+
+def may_have_finished(spec: Json, tasks: t.Sequence[Task]) -> bool:
+    """Whether a presumed server is down after an exit with status 0. It may be a job, so no restore starts it."""
+    if any(map(is_active, tasks)) or not is_presumed_server(spec):
+        return False
+    return any(task.state == "complete" for task in abandoned_tasks(spec, tasks))
 
 
 def resting_tasks(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:

@@ -67,6 +67,12 @@ def is_declared_job(spec: Json) -> bool:
     return purpose_of(spec) is Purpose.JOB
 
 
+def is_presumed_server(spec: Json) -> bool:
+    """Whether a service counts as a server only by its command or restart policy. It needs the whole spec."""
+    is_known = _label(spec, JOB) in BOOLEANS_FALSE or _offers_a_service(spec) or _has_database_directory(spec)
+    return purpose_of(spec) is Purpose.SERVER and not is_known
+
+
 def has_invalid_label(spec: Json) -> bool:
     """Whether the label quorate.swarm.job is neither true nor false, and is therefore ignored."""
     return JOB in (spec.get("Labels") or {}) and _label(spec, JOB) not in BOOLEANS_TRUE | BOOLEANS_FALSE
@@ -114,7 +120,9 @@ def _resembles_a_database(spec: Json) -> bool:
     words = [*(container.get("Command") or ()), *(container.get("Args") or ())]
     if words and not any(map(_SERVER_ARGUMENT.fullmatch, (words[0], posixpath.basename(words[0])))):
         return False
-    if restart_condition(spec) == "none":
-        writable = (mount for mount in mounts_of(spec) if not mount.get("ReadOnly"))
-        return any(_DATABASE_DIRECTORY.fullmatch(mount.get("Target") or "") for mount in writable)
-    return writes_to_storage(spec)
+    return _has_database_directory(spec) if restart_condition(spec) == "none" else writes_to_storage(spec)
+
+
+def _has_database_directory(spec: Json) -> bool:
+    writable = (mount for mount in mounts_of(spec) if not mount.get("ReadOnly"))
+    return any(_DATABASE_DIRECTORY.fullmatch(mount.get("Target") or "") for mount in writable)

@@ -112,6 +112,7 @@ class ServiceDataInfo:
     stray_labels: list[StrayLabel] = dataclasses.field(default_factory=list)
     registry_directory: str = ""  #: see engine/registry_service.py
     is_registry_cache: bool = False
+    may_have_finished: bool = False  #: see engine/activity.py
 
 
 @dataclasses.dataclass(frozen=True)

@@ -169,6 +169,7 @@ class WorkloadInfo:
     jobs: list[str] = dataclasses.field(default_factory=list)  #: IDs of the services whose tasks are meant to end
     anchors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see Workloads.anchors_of()
     abandoned: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see Workloads.abandoned_on()
+    possibly_finished: list[str] = dataclasses.field(default_factory=list)  #: see Workloads.may_have_finished()
 
     @classmethod
     def of(cls, workloads: Workloads, containers: t.Iterable[str] = (), shared: t.Iterable[str] = ()) -> WorkloadInfo:
@@ -190,6 +191,7 @@ class WorkloadInfo:
             jobs=[service["ID"] for service in workloads.services if workloads.runs_to_completion(service)],
             anchors=anchors,
             abandoned=abandoned,
+            possibly_finished=[service["ID"] for service in workloads.services if workloads.may_have_finished(service)],
         )
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..encoding import Json
-from ..engine.activity import abandoned_tasks, runs_to_completion
+from ..engine.activity import abandoned_tasks, may_have_finished, runs_to_completion
 from ..engine.model import Task
 from ..engine.placement import is_active
 from ..engine.running_tasks import by_service
@@ -17,6 +17,8 @@ from ..raft.workloads import StoredWorkloads, api_service, api_task
 
 def clean_exits(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
     """The tasks of a known server that have exited with status 0, as at a shutdown, and that Swarm does not replace."""
+    if may_have_finished(spec, tasks):
+        return []
     return [task for task in abandoned_tasks(spec, tasks) if task.state == "complete"]
 
 

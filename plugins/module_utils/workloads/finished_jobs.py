@@ -16,7 +16,10 @@ from .workload import Workloads
 
 
 def finished_jobs(workloads: Workloads) -> set[str]:
-    """The IDs of the finished jobs. A task that has ended under a hold or a parking was stopped by an operation."""
+    """The IDs of the finished jobs, and of the services that may be such.
+
+    A task that has ended under a hold or a parking was stopped by an operation.
+    """
     noted: set[str] = set()
     for node in workloads.nodes.values():
         if note := Hold.of(node.labels):
@@ -25,7 +28,7 @@ def finished_jobs(workloads: Workloads) -> set[str]:
     return {
         service["ID"]
         for service in workloads.services
-        if workloads.activity(service) is Activity.FINISHED
+        if (workloads.activity(service) is Activity.FINISHED or workloads.may_have_finished(service))
         and service["ID"] not in interrupted
         and {HOLD, PARKED}.isdisjoint(service["Spec"].get("Labels") or {})
     }
@@ -44,9 +47,10 @@ def global_reruns(workloads: Workloads, node_ids: t.Container[str]) -> list[str]
             continue
         names = sorted(place.node.hostname for place in places if qualifies(place, spec["TaskTemplate"]))
         if names:
+            kind = f"{activity.value} job" if activity.is_idle else "exited service"
             lines.append(
                 warning(
-                    f"Swarm will run the {activity.value} job {spec['Name']} again if {' or '.join(names)} joins as a "
+                    f"Swarm will run the {kind} {spec['Name']} again if {' or '.join(names)} joins as a "
                     "new node, because it is global. To prevent that, remove the service before the host joins"
                 )
             )

@@ -13,7 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ..encoding import Json
-from ..engine.activity import Activity, abandoned_tasks, activity_of, runs_to_completion
+from ..engine.activity import Activity, abandoned_tasks, activity_of, may_have_finished, runs_to_completion
 from ..engine.model import Node, Task
 from ..engine.placement import SchedulerNode, constraints_of, is_active
 from ..engine.purpose import PURPOSE, SCHEDULED, purpose_of
@@ -56,6 +56,8 @@ class Workloads:
     anchors: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
     #: The same of abandoned_on().
     abandoned: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    #: The IDs of the services for which a manager has found may_have_finished().
+    possibly_finished: t.Container[str] = ()
 
     @functools.cached_property
     def nodes(self) -> dict[str, Node]:
@@ -82,6 +84,12 @@ class Workloads:
         if service["ID"] in self.activities:
             return service["ID"] in self.jobs
         return runs_to_completion(service["Spec"], self._histories[service["ID"]])
+
+    def may_have_finished(self, service: Json) -> bool:
+        """Whether a service that only resembles a server is down after an exit with status 0."""
+        if service["ID"] in self.activities:
+            return service["ID"] in self.possibly_finished
+        return may_have_finished(service["Spec"], self._histories[service["ID"]])
 
     def anchors_of(self, service: Json) -> t.Sequence[str]:
         """The IDs of the nodes whose removal makes Swarm run a finished job again.

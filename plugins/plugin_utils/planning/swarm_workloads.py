@@ -33,6 +33,7 @@ def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Wor
         activities=swarm.activities if swarm else {},
         anchors=swarm.anchors if swarm else {},
         abandoned=swarm.abandoned if swarm else {},
+        possibly_finished=swarm.possibly_finished if swarm else (),
         jobs=set(swarm.jobs) if swarm else (),
     )
 

@@ -19,7 +19,7 @@ from ...data.network import remotes
 from ...data.shares import is_stalled, real_path
 from ...data.volume_guard import VolumeGuard
 from ...encoding import Json
-from ...engine.activity import activity_of, has_started, is_presumed_one_shot, runs_to_completion
+from ...engine.activity import activity_of, has_started, is_presumed_one_shot, may_have_finished, runs_to_completion
 from ...engine.client import Engine
 from ...engine.data_environment import data_environment
 from ...engine.model import Task
@@ -171,6 +171,7 @@ def service_data(service: Json, tasks: t.Iterable[Task]) -> ServiceDataInfo:
         activity=activity_of(service["Spec"], history),
         runs_to_completion=runs_to_completion(service["Spec"], history),
         may_change_nodes=is_declared_job(service["Spec"]) or is_presumed_one_shot(service["Spec"], history),
+        may_have_finished=may_have_finished(service["Spec"], history),
         has_just_crashed=has_just_crashed(history),
         stray_labels=list(stray_labels(service["Spec"])),
         registry_directory=registry_directory(container),

@@ -183,6 +183,11 @@ class ParkingPlan:
         """The ended tasks of a service whose slots, or nodes if it is global, start again."""
         return clean_exits(service["Spec"], self._tasks[service["ID"]]) if self._starts_exited_servers else []
 
+    def _stays_exited(self, service: Json) -> bool:
+        """Whether a restore leaves down a replicated service that only resembles a server."""
+        is_candidate = self._starts_exited_servers and "Replicated" in service["Spec"]["Mode"]
+        return is_candidate and not self._is_marked(service) and self._workloads.may_have_finished(service)
+
     @functools.cached_property
     def _exited_global_services(self) -> list[Json]:
         return [
@@ -308,6 +313,13 @@ class ParkingPlan:
                     f"{service['Spec']['Name']} had exited with status 0, and will be started again, because it looks like "
                     f"a server. A job needs the label {JOB}=true"
                 )
+        for service in filter(self._stays_exited, self._workloads.services):
+            lines.append(
+                warning(
+                    f"{service['Spec']['Name']} had exited with status 0, and will not be started, because it may be a "
+                    "finished job. The check of the applications will print the command that starts it"
+                )
+            )
         return [*lines, *(self._describe_job(service, slot) for service, slot in self._jobs), *self._job_lines()]
 
     def left_data(self) -> list[str]:
@@ -349,7 +361,8 @@ class ParkingPlan:
     def _aligned_tasks(self) -> t.Iterator[bytes]:
         """The entries that keep idle jobs from running because their placement has changed since their last run."""
         for service in self._workloads.services:
-            if self._is_marked(service) or not self._workloads.activity(service).is_idle:
+            is_idle = self._workloads.activity(service).is_idle or self._workloads.may_have_finished(service)
+            if self._is_marked(service) or not is_idle:
                 continue
             stored = self._stored.services[service["ID"]]
             completed = (self._stored.tasks[task.id] for task in self._tasks[service["ID"]] if task.state == "complete")

@@ -28,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     restored_point,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,6 +53,8 @@ def treatment_of(service: Service, rerun: t.Container[str], *, is_bystander: boo
         return _of_job(service, rerun)
     if PARKED in overrides_of(service.spec):  # it waits for this data
         return Treatment()
+    if facts.may_have_finished:
+        return _of_exited_service(service.name, rerun)
     if is_bystander and facts.activity in (Activity.FAILING, Activity.NEVER_STARTED):
         subject = f"service {service.name} does not work now ({facts.activity.value})"
         if not _has_task(service) and not is_restarted(service.spec, "failed"):
@@ -63,6 +66,16 @@ def treatment_of(service: Service, rerun: t.Container[str], *, is_bystander: boo
 
 def _has_task(service: Service) -> bool:
     return any(map(is_active, service.facts.tasks))
+
+
+def _of_exited_service(name: str, rerun: t.Container[str]) -> Treatment:
+    if name in rerun:
+        return Treatment(line=f"service {name} has exited, and will be started on the restored data")
+    line = (
+        f"service {name} has exited with status 0, and will not be started, because it may be a finished job. "
+        f"If it is a server, start it on the restored data: add -e swarm_rerun_jobs={name}"
+    )
+    return Treatment(stops=False, line=warning(line))
 
 
 def _of_job(service: Service, rerun: t.Container[str]) -> Treatment:

@@ -289,6 +289,23 @@ def test_a_restore_starts_no_other_service_that_had_exited(store, label, replica
     assert (set(store.read().tasks), store.parking(), archived_servers(store.read())) == (tasks, None, [])
 
 
+def test_a_restore_does_not_start_an_exited_service_that_only_resembles_a_server(store):
+    """ContainerSpec{command=3, args=4} in moby/swarmkit."""
+    make_job(store, condition=1, constraints=["node.hostname==m1"], is_finished=True, label="")
+    service = store.read().services[store.service_id]
+    template = service.part(3).part(2)
+    default_command = template.replaced({1: [template.part(1).replaced({3: [], 4: []})]})
+    store.write([creation("services", service.replaced({3: [service.part(3).replaced({2: [default_command]})]}))])
+    tasks = set(store.read().tasks)
+
+    plan = store.plan(starts=True)
+    store.write(plan.entries())
+
+    assert (set(store.read().tasks), store.parking(), archived_servers(store.read())) == (tasks, None, [])
+    assert {task.part(3).part(5).part(1).text() for task in store.read().tasks.values()} == {"node.hostname==m1"}
+    assert any("web had exited with status 0, and will not be started" in line for line in plan.lines())
+
+
 def test_a_global_server_that_had_exited_loses_the_history_that_keeps_it_down(store):
     make_job(store, condition=1, is_finished=True, label="false")
     set_mode(store)

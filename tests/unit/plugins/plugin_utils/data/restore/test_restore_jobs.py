@@ -23,13 +23,13 @@ ONCE, DAILY = {"Condition": "none"}, {"Condition": "any", "Delay": 86400 * 10**9
 CRON = {"swarm.cronjob.enable": "true"}
 
 
-def restore(policy, history, labels=None, named="service/db", rerun=()):
+def restore(policy, history, labels=None, named="service/db", rerun=(), container=None):
     """Restore the volume of db, which the service `other` mounts too. Returns the step of that one, and the plan."""
     other = app("other", "db")
     spec = other.service["Spec"]
     spec["Labels"].update(labels or {})
     spec["TaskTemplate"]["RestartPolicy"] = policy
-    spec["TaskTemplate"]["ContainerSpec"]["Args"] = ["sh"]
+    spec["TaskTemplate"]["ContainerSpec"].update({"Args": ["sh"]} if container is None else container)
     other.tasks[:] = [api_task("other", "w1", state=state, desired=desired) for state, desired in history]
     play, point = data_play(app("db", "db"), other), point_of(COPY)
     succession = Succession.of(point.nodes, play.infos, {}, "restore_data_nodes")
@@ -65,3 +65,27 @@ def test_a_failing_service_has_to_work_only_if_the_restore_is_for_it(named, is_a
 
 def test_a_one_shot_that_has_failed_is_not_tried_on_the_restored_data():
     assert restore(ONCE, [CRASHED])[0] is None
+
+
+@pytest.mark.parametrize("named", ["service/db", "service/other", "all"])
+def test_an_exited_service_that_only_resembles_a_server_starts_only_on_request(named):
+    policy = {"Condition": "on-failure"}
+    step, plan = restore(policy, [DONE], named=named, container={})
+    assert step is None and "swarm_rerun_jobs=other" in plan
+    assert restore(policy, [DONE], named=named, container={}, rerun=["other"])[0].is_awaited
+
+
+@pytest.mark.parametrize(
+    ("history", "labels", "container"),
+    [
+        ([DONE], {"quorate.swarm.job": "false"}, {}),
+        ([DONE], {"quorate.swarm.backup.recipe": "postgresql"}, {}),
+        ([DONE], {}, {"Healthcheck": {"Test": ["CMD", "true"]}}),
+        ([DONE], {}, {"Mounts": [{"Type": "volume", "Source": "db", "Target": "/var/lib/mysql"}]}),
+        ([DONE, RUNNING], {}, {}),
+        ([CRASHED], {}, {}),
+    ],
+    ids=["label", "recipe", "health check", "database directory", "running", "crashed"],
+)
+def test_any_other_service_with_the_default_command_is_started(history, labels, container):
+    assert restore({"Condition": "on-failure"}, history, labels, "service/other", container=container)[0].is_awaited

@@ -167,6 +167,12 @@ options:
             type: bool
             default: false
             version_added: 1.1.0
+          chosen_for:
+            description: The tasks, such as V(db.1), for which this copy is chosen.
+            type: list
+            elements: str
+            default: []
+            version_added: 1.4.0
   images:
     description: The images to load first, unless the engine has them.
     type: list

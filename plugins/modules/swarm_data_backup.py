@@ -62,6 +62,12 @@ options:
             type: bool
             default: false
             version_added: 1.1.0
+          chosen_for:
+            description: The tasks, such as V(db.1), for which this copy is chosen.
+            type: list
+            elements: str
+            default: []
+            version_added: 1.4.0
           network:
             description:
               - The data is network storage. The module mounts such a volume for itself, and refuses a path that is not on a network file system.
@@ -283,6 +289,7 @@ DATA: dict[str, t.Any] = {
     **DATA_OPTIONS,
     "lineage": {"type": "str", "default": ""},
     "chosen": {"type": "bool", "default": False},
+    "chosen_for": {"type": "list", "elements": "str", "default": []},
     "network": {"type": "bool", "default": False},
     "excludes": {"type": "list", "elements": "str", "default": []},
 }

@@ -93,6 +93,11 @@ storage:
         lineage: {description: Identifies the data in recovery points. Empty if it was never backed up or restored., type: str}
         replaced: {description: The lineages that restores have set aside here., type: list, elements: str}
         chosen: {description: "When it was restored, or when another copy was given up for it.", type: int}
+        chosen_for:
+          description: The tasks, such as V(db.1), for which it was chosen. Empty if an earlier release chose it.
+          type: list
+          elements: str
+          version_added: 1.4.0
         claimed_by:
           description: Empty in this result. A restore enters the tasks, such as V(db.1), whose data this is in its recovery point.
           type: list

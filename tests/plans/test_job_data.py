@@ -158,3 +158,17 @@ def test_the_label_that_a_failed_backup_offers_to_a_periodic_job_ends_the_failur
     app.service.labels.update(LABELLED)
 
     assert not app.back_up().failures
+
+
+def test_giving_up_and_restoring_record_the_task_for_which_a_volume_is_chosen(tmp_path):
+    app = App(tmp_path, Restart("any"))
+    app.back_up()
+    app.start_on("m1")
+    volume = app.swarm.disks["m1"]["rows"]
+
+    assert not app.swarm.run("backup_data", backup_data_give_up="service/app").failures
+    assert volume.lineage.chosen_for == ["app.1"]
+
+    volume.lineage.chosen_for.clear()
+    assert not app.swarm.run("restore_data", restore_data="service/app", restore_data_confirmed=True).failures
+    assert volume.lineage.chosen_for == ["app.1"]

@@ -86,7 +86,13 @@ def _copy(source, held, ages):
     copy = ages or DataCopy("bind mount" if source.startswith("/") else "volume", source)
     if held.record is None:
         return copy
-    return dataclasses.replace(copy, lineage=held.record.id, replaced=held.record.replaced, chosen=held.record.chosen)
+    return dataclasses.replace(
+        copy,
+        lineage=held.record.id,
+        replaced=held.record.replaced,
+        chosen=held.record.chosen,
+        chosen_for=held.record.chosen_for,
+    )
 
 
 class History:
@@ -176,7 +182,13 @@ class History:
         ):
             own = self.data[node][data.source]
             if not own.record or own.record.id != data.lineage or data.chosen:
-                own.record = Lineage(data.kind, data.source, data.lineage, chosen=self._tick() if data.chosen else 0)
+                own.record = Lineage(
+                    data.kind,
+                    data.source,
+                    data.lineage,
+                    chosen=self._tick() if data.chosen else 0,
+                    chosen_for=data.chosen_for,
+                )
             sizes = {"size": own.size // 20 if method == "dump" else own.size, "allocated": own.size + 4096}
             yield {
                 **stored(data.source, node, method),

@@ -109,6 +109,10 @@ class History:
     def give_up_for(self, host, slot=1):
         return self.back_up()._change(host, slot, chosen=self._tick())
 
+    def choose(self, host, *slots):
+        """Choose the volume on a host as releases from 1.4.0 on do, whose record names the tasks."""
+        return self.give_up_for(host)._change(host, 1, chosen_for=[f"db.{slot}" for slot in slots])
+
     def label(self, host, slot=1):
         self.labels[host][data_label("db", slot)] = moment_text(self._tick())
         return self

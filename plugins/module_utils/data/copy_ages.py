@@ -46,7 +46,9 @@ def read_copies(
         with contextlib.suppress(OSError):  # what cannot be read may have data, of unknown age
             copy = _with_ages(copy, path, records)
         if record := lineages.get(data):
-            copy = dataclasses.replace(copy, lineage=record.id, replaced=record.replaced, chosen=record.chosen)
+            copy = dataclasses.replace(
+                copy, lineage=record.id, replaced=record.replaced, chosen=record.chosen, chosen_for=record.chosen_for
+            )
         copies.append(copy)
     return copies
 

@@ -44,6 +44,8 @@ class Lineage:
     chosen: int = 0  #: when a restore or the user made this copy the current one, in seconds since 1970
     directory: str = ""  #: the identity of a path (identity.py); empty before release 1.4.0
     snapshot: str = ""  #: the ID of the snapshot that a restore has put here
+    #: The tasks, as SERVICE.SLOT, for which it was chosen; empty before release 1.4.0.
+    chosen_for: list[str] = dataclasses.field(default_factory=list)
 
     @property
     def data(self) -> LocalData:
@@ -57,6 +59,7 @@ def write_lineage(
     *,
     is_restore: bool = False,
     is_chosen: bool = False,
+    chosen_for: t.Iterable[str] = (),
     snapshot: str = "",
     until: float | None = None,
 ) -> None:
@@ -65,6 +68,7 @@ def write_lineage(
     Args:
         is_restore: Note the previous lineage as replaced.
         is_chosen: Note this copy as the current one of its tasks, in place of any on another node.
+        chosen_for: Those tasks, as SERVICE.SLOT.
         snapshot: The ID of the snapshot that was restored.
         until: The time of the newest backup that the data continues, in seconds since 1970. The default is now.
     """
@@ -76,8 +80,11 @@ def write_lineage(
         inherits = before and (is_restore or before.id == lineage)
         replaced = {*before.replaced, before.id} - {lineage} if before and inherits else set()
         chosen = int(time.time()) if is_chosen else 0
+        tasks = sorted(chosen_for) if is_chosen else []
         data = location.data
-        record = Lineage(data.kind, data.source, lineage, sorted(replaced), chosen=chosen, snapshot=snapshot)
+        record = Lineage(
+            data.kind, data.source, lineage, sorted(replaced), chosen=chosen, snapshot=snapshot, chosen_for=tasks
+        )
     directory = "" if is_beside_record(volumes, location) else identity_of(location.path)
     record = dataclasses.replace(record, mount=_mount_of(location), directory=directory)
     if record != before:
@@ -175,6 +182,7 @@ def _read(file: Path) -> Lineage | None:
             int(fields.get("chosen", 0)),
             str(fields.get("directory", "")),
             str(fields.get("snapshot", "")),
+            list(map(str, fields.get("chosen_for", ()))),
         )
     except (FileNotFoundError, ValueError, TypeError, KeyError):
         return None

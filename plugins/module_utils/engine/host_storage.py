@@ -40,9 +40,10 @@ class DataCopy:
     created: int = 0  #: only of a volume in the data root
     filled: int = 0  #: it has had content at least since then
     written: int = 0  #: the last change of its top level
-    lineage: str = ""  #: see data/lineage.py, also for the next two
+    lineage: str = ""  #: see data/lineage.py, also for the next three
     replaced: t.Sequence[str] = ()
     chosen: int = 0
+    chosen_for: t.Sequence[str] = ()
     claimed_by: t.Sequence[str] = ()  #: the tasks, as SERVICE.SLOT, for which a recovery point counts this copy
 
     @property

@@ -48,6 +48,7 @@ class Evidence:
     labelled: t.Mapping[str, int] = dataclasses.field(default_factory=dict)  #: when a label chose a node for this slot
     of_others: t.Container[str] = ()  #: the nodes on which other tasks have used a copy of that name
     claimed: str = ""  #: the node whose copy the task had at the last backup
+    dedicated: t.Collection[str] = ()  #: the nodes whose copy records that it was chosen for this slot
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,8 +74,10 @@ def current_copy(evidence: Evidence) -> CurrentCopy:
     return _older_than_history(evidence, choice)
 
 
-def chosen_for(node_id: str, chosen_at: int, runs: t.Mapping[int, t.Sequence[TaskRun]], claiming: set[int]) -> set[int]:
-    """The slots for which the copy on a node was chosen. Its record has only the time of that decision.
+def guess_chosen_slots(
+    node_id: str, chosen_at: int, runs: t.Mapping[int, t.Sequence[TaskRun]], claiming: set[int]
+) -> set[int]:
+    """Guess for which slots the copy on a node was chosen, if its record names none of them, as before release 1.4.0.
 
     They are the slots that used the copy then, or at the last backup. A slot that started there next counts only if
     the copy had no owner: a restore does not send a working task to the volume of another.
@@ -111,7 +114,7 @@ def _last_chosen(evidence: Evidence) -> tuple[int, CurrentCopy]:
     for node_id, copy in evidence.copies.items():
         if not copy.chosen:
             continue
-        if node_id in visited:
+        if node_id in visited or set(evidence.dedicated) == {node_id}:  # a restore may bring two copies of one slot
             decisions.append((copy.chosen, CurrentCopy(node_id)))
         elif node_id not in evidence.of_others:
             # A copy of another lineage may belong to a replica that has been scaled away, or that has left it too.

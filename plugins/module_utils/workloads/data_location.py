@@ -25,7 +25,7 @@ from ..engine.running_tasks import by_service
 from ..engine.storage import LocalData, Policy, local_data
 from ..errors import Refused
 from ..moment import moment
-from .current_copy import CurrentCopy, Evidence, TaskRun, chosen_for, current_copy
+from .current_copy import CurrentCopy, Evidence, TaskRun, current_copy, guess_chosen_slots
 from .first_run import FIRST_RUN, first_run_label
 from .node_map import Match, NodeMap
 from .overrides.parking_label import Parking
@@ -34,7 +34,7 @@ from .workload import Workloads
 
 #: The ID of the node on whose copy a task ran at the last backup, by service name, slot and data.
 Claims = t.Mapping[t.Tuple[str, int, LocalData], str]
-#: By node ID and data, the slots that have used that copy, and whether a decision for the copy was meant for each.
+#: By node ID and data, the slots that have used that copy, and whether a decision for the copy seems meant for each.
 _Visitors = t.Mapping[t.Tuple[str, LocalData], t.Mapping[int, bool]]
 
 
@@ -210,7 +210,7 @@ class DataLocator:
         self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]], nodes: t.Mapping[int, str]
     ) -> list[TaskData]:
         visitors = self._visitors(service, runs)
-        found = (self._of_slot(service, slot, nodes.get(slot, ""), runs[slot], visitors) for slot in sorted(runs))
+        found = (self._of_slot(service, slot, nodes.get(slot, ""), runs, visitors) for slot in sorted(runs))
         return self._without_exchanges(service, [task_data for task_data in found if task_data.data])
 
     def _visitors(self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]]) -> _Visitors:
@@ -224,7 +224,7 @@ class DataLocator:
         for (node_id, data), slots in histories.items():
             copy = self._copy_on(node_id, data)
             claiming = {slot for slot in slots if node_id in self._claimed_nodes[name, slot]}
-            meant = chosen_for(node_id, copy.chosen, slots, claiming) if copy and copy.chosen else set()
+            meant = guess_chosen_slots(node_id, copy.chosen, slots, claiming) if copy and copy.chosen else set()
             visitors[node_id, data] = {slot: slot in meant for slot in slots}
         return visitors
 
@@ -262,7 +262,7 @@ class DataLocator:
         service: Json,
         slot: int,
         node_id: str,
-        runs: t.Sequence[TaskRun],
+        runs: t.Mapping[int, t.Sequence[TaskRun]],
         visitors: _Visitors,
     ) -> TaskData:
         choices: dict[int, CurrentCopy] = {}
@@ -308,7 +308,7 @@ class DataLocator:
         service: Json,
         slot: int,
         position: int,
-        runs: t.Sequence[TaskRun],
+        runs: t.Mapping[int, t.Sequence[TaskRun]],
         visitors: _Visitors,
     ) -> Evidence | None:
         """Collect the evidence on one mount of a slot. None if a node reports it as shared storage."""
@@ -318,12 +318,13 @@ class DataLocator:
         for node_id in sorted(self._claimed_nodes[name, slot or 1] & self._nodes.keys()):
             if self._claims.get((name, slot or 1, self._data(service, slot, node_id)[position])) == node_id:
                 claimed = node_id
-        named = {*(run.node_id for run in runs), *labelled, claimed} - {""}
+        named = {*(run.node_id for run in runs[slot]), *labelled, claimed} - {""}
         anywhere = self._data(service, slot, "")[position]
         is_per_node = "{{" in anywhere.source
         copies: dict[str, DataCopy] = {}
         unknown = {}
         of_others = set()
+        dedicated = set()
         holders = self._hosts if is_per_node else self._holders.get(anywhere, ())
         for node_id in sorted({*named, *holders}):
             data = self._data(service, slot, node_id)[position] if is_per_node else anywhere
@@ -333,14 +334,18 @@ class DataLocator:
             copy = host.copy_of(data) if host else None
             slots = visitors.get((node_id, data), {})
             if copy:
-                is_chosen_for_others = copy.chosen and not slots.get(slot) and any(slots.values())
+                recorded = _recorded_owners(copy, name, runs)
+                if slot in recorded:
+                    dedicated.add(node_id)
+                owners = recorded or {visitor for visitor, is_meant in slots.items() if is_meant}
+                is_chosen_for_others = owners and slot not in owners
                 copies[node_id] = dataclasses.replace(copy, chosen=0) if is_chosen_for_others else copy
             elif node_id in named and (host is None or host.holds(data) is None):
                 unknown[node_id] = _is_down(self._nodes[node_id])
             other_slots = slots.keys() - {slot}
             if other_slots or self._users.get((node_id, data), set()) - {service["ID"]}:
                 of_others.add(node_id)
-        return Evidence(runs, copies, unknown, labelled, of_others, claimed)
+        return Evidence(runs[slot], copies, unknown, labelled, of_others, claimed, dedicated)
 
     def _without_exchanges(self, service: Json, found: t.Sequence[TaskData]) -> list[TaskData]:
         """Ignore replicas that have only swapped nodes.
@@ -363,6 +368,12 @@ class DataLocator:
     def _settled(self, service: Json, task: TaskData) -> TaskData:
         data = self._data(service, task.slot, task.node)
         return TaskData(task.service_id, task.service, task.slot, data, task.node, task.node)
+
+
+def _recorded_owners(copy: DataCopy, service: str, slots: t.Container[int]) -> set[int]:
+    """Those present slots of a service for which a copy was chosen. Scaling to 0 and back can renumber the others."""
+    tasks = (task.rpartition(".") for task in copy.chosen_for)
+    return {int(slot) for name, dummy, slot in tasks if name == service and slot.isdecimal() and int(slot) in slots}
 
 
 def _claims_on(hosts: t.Mapping[str, HostStorage]) -> Claims:

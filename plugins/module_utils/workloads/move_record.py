@@ -120,6 +120,16 @@ class Move:
         return ", ".join(service.name for service in self.services)
 
     @property
+    def tasks_on_target(self) -> list[str]:
+        """The tasks, as SERVICE.SLOT, that run on the target after the move."""
+        return [
+            f"{service.name}.{slot}"
+            for service in self.services
+            for slot, node_id in enumerate(service.nodes, 1)
+            if node_id == self.target
+        ]
+
+    @property
     def has_stopped(self) -> bool:
         """Whether the move has stopped its services, and still controls them."""
         return self.phase not in (MovePhase.COPYING, MovePhase.DONE)

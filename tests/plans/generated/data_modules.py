@@ -38,7 +38,7 @@ def swarm_data_backup(swarm, call):
             if stored is None:
                 missing.append(data["source"])
                 continue
-            stored.mark(data["lineage"], now if data["chosen"] else 0)
+            stored.mark(data["lineage"], now if data["chosen"] else 0, data["chosen_for"])
             snapshot = _repository(call).add(call.options["tags"], {})
             swarm.snapshots[snapshot] = stored.content
             copy = (stored.kind, stored.source, group["method"], moment_text(now), snapshot, "data")
@@ -70,7 +70,7 @@ def swarm_data_restore(swarm, call):
                     raise Failed(f"Could not replace {source}: it is in use by {users[0].service.name}.")
                 stored = disk.setdefault(source, Stored(source, Mount(Kind.VOLUME, source), now))
                 stored.write(swarm.snapshots[snapshot["snapshot"]], now)
-                stored.mark(data["lineage"], now)
+                stored.mark(data["lineage"], now, data["chosen_for"])
                 swarm.restored[call.name, source] = stored.content
     return encode(result)
 

@@ -49,14 +49,18 @@ class Stored:
     def write(self, content, now):
         self.content, self.filled, self.written = content, self.filled or now, now
 
-    def mark(self, lineage, chosen):
+    def mark(self, lineage, chosen, tasks):
         if chosen or not self.lineage or self.lineage.id != lineage:
-            self.lineage = Lineage(self.kind, self.source, lineage, chosen=chosen)
+            self.lineage = Lineage(self.kind, self.source, lineage, chosen=chosen, chosen_for=tasks if chosen else [])
 
     def facts(self):
         created = self.created if self.path.startswith(VOLUMES) else 0
         ages = {"filled": self.filled, "written": self.written} if self.content else {"is_empty": True}
-        record = {"lineage": self.lineage.id, "chosen": self.lineage.chosen} if self.lineage else {}
+        record = (
+            {"lineage": self.lineage.id, "chosen": self.lineage.chosen, "chosen_for": self.lineage.chosen_for}
+            if self.lineage
+            else {}
+        )
         return DataCopy(self.kind, self.source, created=created, **ages, **record)
 
 

@@ -146,7 +146,7 @@ class DataBackup:
         if reason := why_unfit(given["source"]):
             remedy = "Check the path, and list it in swarm_data_select or swarm_disposable_volumes"
             raise Refused(f"back up {given['source']}", reason, remedy)
-        data = {**given, "kind": "bind mount", "lineage": "", "chosen": False}
+        data = {**given, "kind": "bind mount", "lineage": "", "chosen": False, "chosen_for": []}
         (item,) = self._items({"method": "live", "data": [data]})
         path = item.location.path
         created = moment_text()
@@ -237,7 +237,7 @@ class DataBackup:
                 f"The copy of {location} has NO FILES, because it excludes {', '.join(given['excludes'])}. "
                 "Check these patterns"
             )
-        return Item(location, measured.allocated, given["lineage"], given["chosen"], excludes)
+        return Item(location, measured.allocated, given["lineage"], given["chosen"], excludes, given["chosen_for"])
 
     def _remedy_for_missing(self, location: Location) -> str:
         guard = guard_of(self._volumes, location)
@@ -390,7 +390,9 @@ class DataBackup:
             self._result.stored.append(stored)
         for item in items:
             if item.lineage:
-                write_lineage(self._volumes, item.location, item.lineage, is_chosen=item.is_chosen)
+                write_lineage(
+                    self._volumes, item.location, item.lineage, is_chosen=item.is_chosen, chosen_for=item.chosen_for
+                )
             if item.is_chosen:  # the user has given up the data that a restore would have put here
                 records = RestoreRecords(self._volumes.root)
                 records.note_given_up(item.location.path)

@@ -61,6 +61,7 @@ _SNAPSHOT: dict[str, t.Any] = {
             "last_change": {"type": "int", "default": 0},
             "unrecorded": {"type": "bool", "default": False},
             "chosen": {"type": "bool", "default": False},
+            "chosen_for": {"type": "list", "elements": "str", "default": []},
             "excludes": {"type": "list", "elements": "str", "default": []},
             "network": {"type": "bool", "default": False},
         },

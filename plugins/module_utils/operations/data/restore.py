@@ -528,7 +528,13 @@ class _DataRestore:
                 continue
             snapshot = destination.requested.snapshot["snapshot"]
             write = functools.partial(
-                write_lineage, self._volumes, location, given["lineage"], is_restore=True, is_chosen=given["chosen"]
+                write_lineage,
+                self._volumes,
+                location,
+                given["lineage"],
+                is_restore=True,
+                is_chosen=given["chosen"],
+                chosen_for=given["chosen_for"],
             )
             if destination.download not in self._problems and destination.staging.is_in_place:
                 # Whoever replaces data on purpose gives up its newer backups.

@@ -37,6 +37,7 @@ class Item:
     lineage: str
     is_chosen: bool
     excludes: Excludes
+    chosen_for: t.Sequence[str] = ()
 
     def __str__(self) -> str:
         return str(self.location)

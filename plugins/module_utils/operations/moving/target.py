@@ -94,7 +94,14 @@ class MoveTarget:
                 if location.data.kind == "volume" and not self._volumes.exists(location.data.source):
                     self._volumes.create(location.data.source, labels=location.labels, options=location.options)
                 if origin.lineage:
-                    write_lineage(self._volumes, location, origin.lineage, is_restore=True, is_chosen=True)
+                    write_lineage(
+                        self._volumes,
+                        location,
+                        origin.lineage,
+                        is_restore=True,
+                        is_chosen=True,
+                        chosen_for=self._move.tasks_on_target,
+                    )
             trees.flush(self._volumes.root / "volumes")  # the engine does not sync the options of a volume
         return DataMoveResult(set_aside=self._set_aside())
 

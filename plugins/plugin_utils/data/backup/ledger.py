@@ -33,6 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     Use,
     lineage_id,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.task_names import task_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network_storage import (
     NETWORK_LINEAGE,
     network_lineage,
@@ -405,14 +406,15 @@ class LedgerComparison:
         return items
 
     @functools.cached_property
-    def chosen(self) -> set[Key]:
-        """The items that replace other data of their tasks. Their nodes record that for the runs that have no ledger."""
+    def chosen(self) -> dict[Key, list[str]]:
+        """The items that replace other data, each with its tasks. Their nodes record that for runs without a ledger."""
         changed = {(gap.key, slot) for gap in self._given_up for slot in gap.slots}
         for known in self._known.values():
             for claim in self._binding(known.claims):
                 changed.update((f"{claim.service}:{claim.template}", slot) for slot in self._moved_on(known, claim))
         accepted = {item.key for item in self._other_content} - self.undecided
-        return accepted | {self._taken_over[mount_slot].key for mount_slot in changed if mount_slot in self._taken_over}
+        keys = accepted | {self._taken_over[mount_slot].key for mount_slot in changed if mount_slot in self._taken_over}
+        return {item.key: task_names(self._claims(item, [])) for item in self._swarm.items if item.key in keys}
 
     def _moved_on(self, known: KnownData, claim: Use) -> list[int]:
         """The slots of a claim that have legitimately switched to other data."""

@@ -33,6 +33,7 @@ class DataStep:
     source: str
     lineage: str
     chosen: bool
+    chosen_for: list[str]
     excludes: list[str]
     network: bool
 
@@ -117,6 +118,7 @@ def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
         source=data.source,
         lineage="" if is_network else point.comparison.lineages[key],
         chosen=key in point.comparison.chosen,
+        chosen_for=point.comparison.chosen.get(key, []),
         excludes=point.selection.excludes[key],
         network=is_network,
     )

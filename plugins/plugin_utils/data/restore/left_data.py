@@ -14,6 +14,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.task_names import task_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 
@@ -40,8 +41,10 @@ def copies_of_strayed_services(
         # Other content is replaced, or becomes this data by the user's choice. No task starts on it before.
         if copy is None or copy.is_empty or target.copy.lineage not in (copy.lineage, *copy.replaced):
             copy = DataCopy(target.data.kind, target.source, filled=created, lineage=target.copy.lineage)
-        tasks = sorted({f"{use.service}.{slot}" for use in uses for slot in use.slots})
+        tasks = task_names(uses)
         if tasks and target.is_current and copy.lineage == target.copy.lineage:
-            copy = dataclasses.replace(copy, chosen=max(copy.chosen, created), claimed_by=tasks)
+            copy = dataclasses.replace(copy, claimed_by=tasks)
+            if copy.chosen < created:
+                copy = dataclasses.replace(copy, chosen=created, chosen_for=())
         found.setdefault(target.host, []).append(copy)
     return found

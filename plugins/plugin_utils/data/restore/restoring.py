@@ -28,6 +28,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     SavedImage,
     excluding,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.task_names import task_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import older_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.host_routes import HostRoutes, RouteStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import UndecidedData
@@ -62,6 +63,7 @@ class RestoreTarget:
     is_optional: bool = False  #: whether it is restored only if it is missing, and its failure is only a warning
     other_content: str = "unchecked"  #: see swarm_data_restore, also for the next
     is_unrecorded: bool = False
+    tasks: tuple[str, ...] = ()  #: as SERVICE.SLOT, those of which it is the only restored copy
 
     @property
     def data(self) -> LocalData:
@@ -81,6 +83,7 @@ class VolumeStep:
     labels: dict[str, str]
     lineage: str = ""
     chosen: bool = False  #: whether it becomes the current copy of its tasks
+    chosen_for: list[str] = dataclasses.field(default_factory=list)  #: those tasks
     network: bool = False
     id_range: str = ""
     selinux_label: str = ""
@@ -272,11 +275,20 @@ def _with_current_marked(targets: t.Sequence[RestoreTarget]) -> list[RestoreTarg
     A copy that no task used is the current one only if no other copy of its mounts is restored.
     """
     counts = collections.Counter((use.service, use.template) for target in targets for use in target.copy.uses)
+    copies_per_task = collections.Counter(task for target in targets for task in _mounts_of_tasks(target.copy))
     marked = []
     for target in targets:
+        tasks = {task for task, mount in _mounts_of_tasks(target.copy) if copies_per_task[task, mount] == 1}
         is_used_or_alone = any(use.slots or counts[use.service, use.template] == 1 for use in target.copy.uses)
-        marked.append(dataclasses.replace(target, is_current=target.is_current and is_used_or_alone))
+        marked.append(
+            dataclasses.replace(target, is_current=target.is_current and is_used_or_alone, tasks=tuple(sorted(tasks)))
+        )
     return marked
+
+
+def _mounts_of_tasks(copy: Copy) -> set[tuple[str, str]]:
+    """Each task that used a copy, with the source of its mount."""
+    return {(task, use.template) for use in copy.uses for task in task_names([use])}
 
 
 def dumping_service(point: Point, copy: Copy) -> str:
@@ -325,6 +337,7 @@ def _volume_step(target: RestoreTarget, dumped_by: str) -> VolumeStep:
         lineage="" if target.remote or copy.is_optional else copy.lineage,
         network=bool(target.remote),
         chosen=target.is_current,
+        chosen_for=list(target.tasks),
         excludes=copy.excludes,
         id_range="" if target.remote else copy.id_range,
         created=copy.created,

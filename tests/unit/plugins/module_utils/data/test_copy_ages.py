@@ -50,9 +50,10 @@ def test_a_record_keeps_the_creation_time(tmp_path, content):
 
 
 def test_a_decision_lasts_until_other_data_is_restored_there(tmp_path, content):
-    record(tmp_path, content, is_chosen=True)
+    record(tmp_path, content, is_chosen=True, chosen_for=["db.2"])
     record(tmp_path, content)
     assert read(tmp_path, content).chosen > CREATED
+    assert read(tmp_path, content).chosen_for == ["db.2"]
     record(tmp_path, content, is_restore=True)
     assert not read(tmp_path, content).chosen
 

@@ -66,3 +66,10 @@ def test_a_record_of_version_1_is_read_and_a_damaged_one_is_none(volumes):
     assert recorded(volumes) == [("db", "5f0c1e7a9b3d24680ace1357", ["0123456789abcdef01234567"])]
     file.write_bytes(stored[:40])
     assert recorded(volumes) == []
+
+
+@pytest.mark.parametrize(("name", "tasks"), [("lineage-1.json", []), ("lineage-1-chosen-for.json", ["db.2", "web.1"])])
+def test_a_record_names_the_tasks_of_its_choice_unless_it_is_old(volumes, name, tasks):
+    stored = Path(fake_volumes.__file__).with_name("fixtures") / name
+    shutil.copy(stored, volumes.root / "volumes/db/quorate-swarm-lineage.json")
+    assert [record.chosen_for for record in read_lineages(volumes.root)] == [tasks]

@@ -269,3 +269,33 @@ def test_replicas_may_restart_or_swap_after_a_choice(chosen, keeps_history, host
 
 def test_data_that_was_given_up_for_a_shared_volume_does_not_return():
     assert restored_replicas().visit("b").give_up_for("b").visit("c").summary() == ["at home c", "at home b"]
+
+
+def recorded_replicas(first=1, second=2):
+    """Two restored volumes of one name, whose records name their replicas. The service is scaled to 0."""
+    history = History().start("a", first).start("b", second).scale_to_zero()
+    return history.choose("a", first).choose("b", second)
+
+
+@pytest.mark.parametrize(
+    ("hosts", "expected"),
+    [
+        ("bb", ["left a", "at home b"]),
+        ("aa", ["at home a", "left b"]),
+        ("bc", ["left a", "left b"]),
+        ("ab", ["at home a", "at home b"]),
+        ("ba", ["at home b", "at home a"]),
+    ],
+)
+def test_the_record_tells_whose_volume_was_chosen_without_a_history_or_a_backup(hosts, expected):
+    assert recorded_replicas().start(hosts[0]).start(hosts[1], 2).summary() == expected
+
+
+def test_a_volume_can_be_chosen_for_two_replicas():
+    history = recorded_replicas().start("b").start("b", 2).choose("b", 1, 2)
+    assert history.summary() == ["at home b", "at home b"]
+
+
+@pytest.mark.parametrize("slots", [(1, 3), (2, 3), (3, 1), (3, 2), (3, 4)], ids=str)
+def test_replicas_that_were_renumbered_after_a_choice_are_at_home(slots):
+    assert recorded_replicas(*slots).start("a").start("b", 2).summary() == ["at home a", "at home b"]

@@ -115,6 +115,12 @@ def test_commands_get_their_data_and_variables(verify, repository):
     assert results[1][0] == "failed" and "status 4" in results[1][1]
 
 
+def test_only_a_failed_command_rejects_a_copy(verify, repository):
+    snapshots = [tree(repository), dump(repository, size=4001)]
+    results = verify(snapshots, [trial(0, "false", "files"), {"snapshots": [1]}], detail="is_rejected")
+    assert results == [("failed", True), ("failed", False)]
+
+
 def test_bad_copies_fail(verify, repository):
     snapshots = [
         dump(repository, size=4001),

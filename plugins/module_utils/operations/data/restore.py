@@ -328,7 +328,7 @@ class _DataRestore:
         if isinstance(item, str):
             del self._images[item]
         else:
-            del self._wanted[item]
+            self._wanted.pop(item, None)  # it may have failed with the copy around it while it was downloaded
 
     def _go_on_without(self, item: Download | str, error: SwarmError) -> None:
         """Raise the error of one item, unless keep_going is set and the engine and the repository still answer."""

@@ -20,7 +20,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import SUSPECT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import with_removals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import KeptCopy, Point, Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    KeptCopy,
+    Point,
+    Review,
+    SavedImage,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import (
     ListedPoint,
     format_points,
@@ -71,12 +76,21 @@ def open_repository(
         if catalog.skipped:
             _require_none_overlooked(catalog, cluster_id, own, newest.id if newest else "")
         opened.reminders[cluster_id] = newest.reminders if newest else []
-        opened.images[cluster_id] = newest.images if newest else []
+        opened.images[cluster_id] = _reusable_images(catalog, newest) if newest else []
         opened.notes.extend(
             f"The swarm was not compared with the data of recovery point {point.id}, which cannot be read: {error}"
             for point, error in damaged.items()
         )
     return opened
+
+
+def _reusable_images(catalog: Catalog, point: Point) -> list[SavedImage]:
+    """Return the images of a point whose snapshots have no recorded damage."""
+    if not point.images:
+        return []
+    damage = DamageCheck(catalog.repository, catalog.last_listing).recorded()
+    damaged = {snapshot.id for snapshot in damage.snapshots}
+    return [image for image in point.images if image.snapshot not in damaged]
 
 
 def _intact_points(

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import os
 import shutil
 
 import pytest
@@ -20,10 +21,16 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snap
     DataSnapshots,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, created_of, tags_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Ledger,
+    SavedImage,
+    created_of,
+    tags_of,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.pruning import SoundPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog, RepositoryListing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.tests.unit.data_history import History
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
@@ -120,3 +127,21 @@ def test_a_manifest_in_a_damaged_pack_does_not_prevent_a_backup(tmp_path, monkey
     (note,) = storing.open_repository(Catalog(repository), ["blue"], check_mode=False).notes
 
     assert f"not compared with the data of recovery point {first.id}" in note
+
+
+def test_an_image_with_lost_content_is_not_offered_for_reuse(tmp_path, monkeypatch):
+    monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
+    repository = Repository.parse({"directory": str(tmp_path / "data")})
+    storing.open_repository(Catalog(repository), [], check_mode=False)
+    point = dataclasses.replace(point_of(), archive=None, ledger=Ledger(), images=[])
+    restic = repository.restic(VOLUMES)
+    for name, size in (("damaged", 100_000), ("intact", 100)):
+        (tmp_path / name).write_bytes(os.urandom(size))
+        restic.run(["backup", str(tmp_path / name)])
+        point.images.append(SavedImage(name, restic.snapshots("--no-lock")[-1]["id"], size, [], [], ["w1"]))
+    Catalog(repository).write(point, None, tmp_path)
+    max(tmp_path.glob("data/volumes/data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
+    restic.run(["rebuild-index"])
+    DamageCheck(repository).check()
+    opened = storing.open_repository(Catalog(repository), ["blue"], check_mode=False)
+    assert [image.id for image in opened.images["blue"]] == ["intact"]

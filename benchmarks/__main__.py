@@ -41,7 +41,10 @@ def main() -> None:
     )
     parser.add_argument("--files", type=int, default=DATA_FILES, help="of the data figures (default: %(default)s)")
     parser.add_argument(
-        "--against", type=Path, metavar="PATH", help="the collections path of another build, for outage and data_repeat"
+        "--against",
+        type=Path,
+        metavar="PATH",
+        help="the collections path of another build, for outage, data_repeat and data_volumes",
     )
     options = parser.parse_args()
     if options.megabytes < 1 or options.files < 10:

@@ -50,6 +50,7 @@ FIGURES = (
     "data_second_backup",
     "data_repeat",
     "data_history",
+    "data_volumes",
     "data_large",
     "data_late",
     "data_planning",
@@ -153,12 +154,13 @@ def measured(host: Host, command: str, timeout: float = 900) -> Measured:
     return Measured(seconds, processor, kilobytes * 1024, output)
 
 
-def sent_module(lab: Lab, host: Host, name: str, **arguments: Any) -> str:
+def sent_module(lab: Lab, host: Host, name: str, build: Path = ROOT / "build", /, **arguments: Any) -> str:
     """Let Ansible run a module on *host* once, and return the command that runs it there again, without the connection."""
     place = host.run("mktemp --directory /root/sent-XXXXXX").stdout.strip()
     with TemporaryDirectory() as directory:
         inventory = lab.write_inventory(Path(directory) / "inventory")
         environment = {**environment_of_ansible(), "ANSIBLE_KEEP_REMOTE_FILES": "1", "ANSIBLE_REMOTE_TMP": place}
+        environment["ANSIBLE_COLLECTIONS_PATH"] = str(build)
         command = [tool("ansible"), "-i", str(inventory), host.name, "-m", f"quorate.swarm.{name}"]
         command += ["-e", "ansible_pipelining=no", *(["-a", json.dumps(arguments)] if arguments else [])]
         execute(command, environment)
@@ -235,7 +237,7 @@ class Bench:
         self.count = count
         self.megabytes = megabytes
         self.files = files
-        #: The collections path of each build that the figures "outage" and "data_repeat" compare.
+        #: The collections path of each build that the figures "outage", "data_repeat" and "data_volumes" compare.
         self.builds = {THIS_BUILD: ROOT / "build"}
         #: Megabytes that backups have taken at most, by the size of the state.
         self.peaks: dict[str, list[float]] = {}

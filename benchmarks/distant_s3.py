@@ -17,7 +17,7 @@ import urllib.parse
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from .s3 import Bucket
+from helpers.s3 import Bucket
 
 #: Seconds for each connection and each request.
 DELAY = 0.04

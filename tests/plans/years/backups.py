@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import datetime
 import json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
@@ -33,6 +34,18 @@ _ENDED = {State.CRASHED: "failed", State.EXITED: "complete"}
 _DUMP_RATIO = 20
 
 
+def _task_history(service, current):
+    def task(moment, **changes):
+        time = f"{moment:%Y-%m-%dT%H:%M:%SZ}"
+        changed = {**current, **changes, "ID": f"{current['ID']}-{time}", "CreatedAt": time}
+        return {**changed, "Status": {**changed["Status"], "Timestamp": time}}
+
+    tasks = [task(moment, DesiredState="shutdown", Status={"State": "failed"}) for moment in service.failures]
+    if service.state is not State.CRASHED:
+        tasks.append(task(service.failures[-1] + datetime.timedelta(seconds=5)))
+    return tasks
+
+
 def _app(service, *, has_label):
     mounts = [mount(data.source, f"/data{number}") for number, data in enumerate(service.mounted)]
     settings = {**_SETTINGS[service.method], "image": "false"}
@@ -44,6 +57,8 @@ def _app(service, *, has_label):
     if service.state in _ENDED:
         built.tasks[0]["DesiredState"] = "shutdown"
         built.tasks[0]["Status"]["State"] = _ENDED[service.state]
+    if service.failures and built.tasks:
+        built.tasks[:] = _task_history(service, built.tasks[0])
     if service.state is State.RESTORING:
         built.service["Spec"]["Labels"][RESTORING] = "{}"
     return built
@@ -56,6 +71,8 @@ class Backups(History):
         super().__init__(staging)
         self.site = site
         self.records = {}  #: the lineage that the node has recorded for each piece of data
+        self.give_up = ()  #: backup_data_give_up
+        self.takes_all = False  #: swarm_prune_all_series
 
     def back_up_site(self, *, is_killed=False):
         """Returns the stored point, unless the run is killed before that, and what the nodes have uploaded."""
@@ -69,13 +86,14 @@ class Backups(History):
         if is_killed:
             return None, uploads
         play.register("saved", results)
+        self.notes = new.comparison.notes
         return self.store(catalog, new.manifest()), uploads
 
     def site_catalog(self):
         return self.catalog(**self.site.rules)
 
     def store(self, opened, point):
-        return storing.store(opened, point, None, self.staging)
+        return storing.store(opened, point, None, self.staging, takes_all=self.takes_all)
 
     def as_result(self, value):
         return encode(value)
@@ -91,6 +109,7 @@ class Backups(History):
         play = self._play(
             swarm_data_select=["all"] if site.selects_all else [],
             swarm_data_bind_mounts=True,
+            give_up=list(self.give_up),
             swarm_disposable_volumes=[data.source for data in site.data if data.is_disposable],
         )
         play.register("archived", {"m1": {"archive": "/swarm.tar.gz", "checksum": "abc"}})
@@ -128,8 +147,9 @@ class Backups(History):
     def warnings_of(self, point):
         return list(suspect_warnings(point))
 
-    def point_ids(self):
-        tags = (snapshot["tags"] for snapshot in self.points.stored.values() if "manifest.json" in snapshot["files"])
+    def point_ids(self, restic=None):
+        snapshots = (restic or self.points).stored.values()
+        tags = (snapshot["tags"] for snapshot in snapshots if "quorate-swarm-point" in snapshot["tags"])
         return {tag.removeprefix("point=") for own in tags for tag in own if tag.startswith("point=")}
 
     def restored(self, wanted="latest"):

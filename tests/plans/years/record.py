@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The test's own record of what was backed up, and what must follow from it. It uses no code of the collection."""
+"""The test's own record of what was backed up, and what follows from it by the rules of the manual.
+
+It uses no code of the collection. Whether those rules protect the data is the question of oracle.py.
+"""
 
 from __future__ import annotations
 
@@ -13,8 +16,9 @@ from years.site import Data, State
 
 #: Days for which the copy from before a loss is promised.
 KEPT_DAYS = 90
-#: Points that a volume may cost beyond the rules: two copies from before a loss, and its newest usable one.
-POINTS_PER_VOLUME = 3
+#: Days for which a kept copy may stand for smaller ones, and days after a loss in which the next causes no warning.
+SHARED_DAYS = 7
+QUIET_DAYS = 14
 _CRASHED = (State.CRASHED, State.CRASHED_AND_SCALED_DOWN)
 
 
@@ -50,16 +54,13 @@ class Saved:
         has_lost_files = 0 < (earlier.upload.files or 0) >= 2 * (self.upload.files or 0)
         return has_lost_files or 0 < earlier.upload.size >= 2 * self.upload.size
 
-    def may_outweigh(self, other):
-        is_other_form = self.upload.is_dump != other.upload.is_dump
-        return self.upload.size >= other.upload.size or (is_other_form and self.on_disk >= other.on_disk)
-
 
 @dataclasses.dataclass(eq=False)
 class Loss:
     before: Saved
     noticed: int  #: the day
     is_promised: bool  #: whether retention must keep `before`, rather than may
+    renewed: int = 0  #: the day of the last further loss for which `before` may stay
 
 
 @dataclasses.dataclass
@@ -75,12 +76,6 @@ class Trail:
 
     def newest_usable(self):
         return next((saved for saved in reversed(self.copies.values()) if saved.is_usable), None)
-
-    def allowance(self, points):
-        """How many of these points its losses justify: two, and a usable copy for each of those that is unusable."""
-        kept = {loss.before for loss in self.losses if loss.before.point in points}
-        unusable = [saved for saved in kept if not saved.is_usable]
-        return min(len(kept), 2 + min(len(unusable), 2))
 
 
 def periods_of(moment: datetime.datetime):
@@ -156,15 +151,22 @@ class Record:
         has_shrunk = saved.is_usable and saved.has_half_of(before)
         # Whether a server that has ended with status 0 is failing is left to the product.
         may_be_failing = saved.state in (State.CRASHED, State.EXITED) and saved.state is not was
-        if not (starts_failing or has_shrunk or may_be_failing):
+        lacks_dump = before.upload.is_dump and not saved.upload.is_dump
+        if not (starts_failing or has_shrunk or may_be_failing or lacks_dump):
             return
+        recent = [loss for loss in trail.losses if self._site.day - loss.noticed < SHARED_DAYS]
+        for loss in recent if before.state is State.RUNNING else trail.losses:
+            loss.renewed = self._site.day
+        is_largest = all(loss.before.upload.size < before.upload.size for loss in recent)
         is_worth_keeping = before.is_usable and before.upload.size > 0 and before.point in trail.copies
-        is_promised = (starts_failing or has_shrunk) and is_worth_keeping
+        is_promised = (starts_failing or has_shrunk) and is_worth_keeping and is_largest
         trail.losses.append(Loss(before, self._site.day, is_promised))
         if not before.is_usable and (usable := trail.newest_usable()):
             trail.losses.append(Loss(usable, self._site.day, is_promised=False))
         if is_promised:
             self.seen["failing service" if starts_failing else "loss"] += 1
+            if recent:
+                self.seen["larger within a week"] += 1
             if has_shrunk and 2 * saved.upload.size > before.upload.size:
                 self.seen["loss of files only"] += 1
 
@@ -188,7 +190,7 @@ class Record:
         return [saved for saved in copies if saved and saved.is_usable]
 
     def check_warnings(self, warnings):
-        """Of the warnings about the copies of the newest point, those about kept copies come only with the first."""
+        """Of the warnings about the copies of the newest point, those about kept copies do not come with routine losses."""
         day, point = self._site.day, next(reversed(self._points))
         may_warn = False
         for data in self._selected:
@@ -196,15 +198,15 @@ class Record:
             if point not in trail.copies:
                 continue
             new = [loss for loss in trail.losses if loss.noticed == day]
-            has_kept_copy = any(loss.is_promised and 0 < day - loss.noticed < KEPT_DAYS for loss in trail.losses)
+            is_routine = any(loss.is_promised and 0 < day - loss.noticed < QUIET_DAYS for loss in trail.losses)
             is_torn = trail.last.state in _CRASHED and trail.has_had_dump
-            may_warn |= bool(is_torn or trail.failed_in or (new and not has_kept_copy))
+            may_warn |= bool(is_torn or trail.failed_in or (new and not is_routine))
             if new == trail.losses and any(loss.is_promised for loss in new):
                 self.seen["first kept copy"] += 1
                 if not any(data.source in warning for warning in warnings):
                     self._fault("the first kept copy gets a warning", f"none for {data}")
         if warnings and not may_warn:
-            self._fault("only the first kept copy gets a warning", warnings[0])
+            self._fault("a routine loss gets no warning", warnings[0])
 
     # -- what retention keeps --------------------------------------------------------------------------------------
 
@@ -248,8 +250,6 @@ class Record:
         service = self._selected.get(data)
         is_failing = last.state is State.CRASHED and service is not None and service.state is State.CRASHED
         is_empty = service is not None and last.is_usable and not last.upload.size
-        if trail.losses[-1].noticed == day:
-            self._release_all_but_two(trail.losses, points)
         for loss in trail.losses:
             if not loss.is_promised:
                 continue
@@ -265,19 +265,10 @@ class Record:
                     self.seen["kept while failing" if is_failing else "kept while empty"] += 1
         may_last = last.state in (*_CRASHED, State.EXITED) or not (last.upload.size and trail.previous.upload.size)
         if not may_last:
-            expired = [loss for loss in trail.losses if day - loss.noticed > KEPT_DAYS]
+            expired = [loss for loss in trail.losses if day - max(loss.noticed, loss.renewed) > KEPT_DAYS]
             trail.losses = [loss for loss in trail.losses if loss not in expired]
             self.seen["expiry"] += len(expired)
         trail.losses = [loss for loss in trail.losses if loss.before.point in points]
-
-    def _release_all_but_two(self, losses, points):
-        """After a new loss, only the largest of the earlier copies is still promised."""
-        kept = [loss for loss in losses if loss.before.point in points]
-        for loss in losses:
-            if loss.is_promised and loss.noticed < self._site.day and loss.before is not losses[-1].before:
-                rivals = (other.before for other in kept if other.before is not loss.before)
-                loss.is_promised = not any(rival.may_outweigh(loss.before) for rival in rivals)
-                self.seen["largest of several" if loss.is_promised else "displaced"] += 1
 
     def _ruled_by_volume(self):
         """The rules count for each volume on its own, so that its outage costs it no history."""
@@ -292,11 +283,6 @@ class Record:
         if points <= ruled:
             return
         ruled = ruled.union(self._ruled_by_volume())
-        former = [trail for data, trail in self._trails.items() if trail.last and data not in self._selected]
-        most = len(ruled) + POINTS_PER_VOLUME * len(self._selected) + len(former)
-        most += sum(trail.allowance(points) for trail in former)  # the end of its backups gives up no kept copy
-        if len(points) > most:
-            self._fault("the number of points is bounded", f"{len(points)} points instead of at most {most}")
         others = points - ruled - explained
         for trail in self._trails.values():
             complete = [point for point, saved in trail.copies.items() if saved.is_usable and point in self._complete]
@@ -306,8 +292,6 @@ class Record:
         from_losses = [{loss.before.point for loss in trail.losses} & others for trail in self._trails.values()]
         if unexplained := others.difference(*from_losses):
             self._fault("no point stays without a reason", f"{sorted(unexplained)} of {sorted(points)}")
-        elif len(others) > sum(trail.allowance(others) for trail in self._trails.values()):
-            self._fault("a volume has at most two kept copies", f"{from_losses}")
 
     # -- what latest restores --------------------------------------------------------------------------------------
 

@@ -34,6 +34,9 @@ class _SameThread(concurrent.futures.Executor):
         result = function()
         return types.SimpleNamespace(result=lambda: result)
 
+    def map(self, function, values):
+        return map(function, values)
+
 
 class _MemoryPath:
     """What the catalog uses of its staging directory."""
@@ -106,8 +109,9 @@ class QuickBackups(Backups):
         )
 
     def _put_aside(self, point):
-        self._manifests[f'"{point.id}"'.encode()] = point
-        return point.id
+        number = len(self._manifests)
+        self._manifests[str(number).encode()] = point
+        return number
 
     def _once(self, function, *arguments):
         if function not in self._for_shape:
@@ -126,7 +130,7 @@ class QuickBackups(Backups):
         return catalog.Catalog(self._repository)
 
     def store(self, opened, point):
-        return storing.store(opened, point, None, _MemoryPath({}))
+        return storing.store(opened, point, None, _MemoryPath({}), takes_all=self.takes_all)
 
     def as_result(self, value):
         return {type(value): value}
@@ -134,10 +138,11 @@ class QuickBackups(Backups):
     def survey(self):
         site = self.site
         shape = (
-            [(service, service.state, *service.mounted) for service in site.services],
+            [(service, service.state, service.failures, *service.mounted) for service in site.services],
             [(data, data.is_disposable, self.records.get(data)) for data in site.data],
             set(site.down),
             set(site.failing_uploads),
+            self.give_up,
         )
         if shape != self._shape:
             self._shape = shape
@@ -148,8 +153,8 @@ class QuickBackups(Backups):
 
 
 @contextlib.contextmanager
-def quick_backups(site, staging):
-    backups = QuickBackups(site, staging)
+def quick_backups(site, staging, kind=QuickBackups):
+    backups = kind(site, staging)
     with contextlib.ExitStack() as stack:
         for patch in backups.patches():
             stack.enter_context(patch)

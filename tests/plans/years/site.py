@@ -74,6 +74,7 @@ class Service:
     data: list[Data]  #: what it should run on
     state: State = State.RUNNING
     substitutes: list[Data] = dataclasses.field(default_factory=list)  #: what it runs on instead
+    failures: tuple[datetime.datetime, ...] = ()  #: when the failed tasks in its history ended
 
     @property
     def mounted(self):

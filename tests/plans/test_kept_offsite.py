@@ -101,3 +101,15 @@ def test_health_lists_it_until_its_point_is_removed(nights):
     assert "until 2026-01-12" in finding["what"]
     nights.remove_from_main(0)
     assert not findings()
+
+
+def test_a_date_that_only_the_secondary_has_given_holds_in_the_main_repository(tmp_path):
+    nights = Nights(tmp_path)
+    nights.options["swarm_data_repository"]["keep_last"] = 3
+    nights.night(1, FULL)
+    nights.site.world.hosts["m1"]["data"]["queue-1"] = "later queue"
+    assert not nights.back_up(2).failures  # the secondary misses this night
+    for day in (3, 13, 14):
+        nights.night(day, "x")
+        contents = [snapshot["files"].get("content") for snapshot in nights.snapshots("repository", "volumes").values()]
+        assert (FULL in contents) is nights.has_full_copy() is (day <= 13)

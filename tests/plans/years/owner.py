@@ -27,6 +27,7 @@ class Owner:
         self._offline_until = 0  #: the day on which the secondary repository answers again
         self._is_copied = False  #: whether the secondary repository has the newest point
         self._listed = 0  #: the length of the diary when the backups were last listed
+        self._to_paste = {}  #: by day. Some remedies are pasted late, or twice
 
     def run(self, days):
         site = self.site
@@ -57,7 +58,11 @@ class Owner:
                 self.oracle.read(self.backups.run_list(name))
         remedies = [(name, line) for name, line in printed if "-e " in line or "remove_points" in line]
         if remedies and site.chance.random() < 0.15:
-            self._paste(*site.chance.choice(remedies))
+            remedy = site.chance.choice(remedies)
+            for delay in site.chance.choice([[0], [0], [1], [10], [0, 1]]):
+                self._to_paste[site.day + delay] = (*remedy, delay)
+        if site.day in self._to_paste:
+            self._paste(*self._to_paste.pop(site.day))
         elif site.happens(stress):
             self._free_space(site.chance.choice([MAIN, SECONDARY]))
         elif site.happens(0.3 * stress) and self._is_copied:
@@ -126,7 +131,9 @@ class Owner:
 
     # -- the remedies ----------------------------------------------------------------------------------------------
 
-    def _paste(self, name, line):
+    def _paste(self, name, line, delay):
+        if delay:
+            self.site.note("pasted late")
         options = dict(_OPTION.findall(line))
         point = options.pop("swarm_recovery_point", "latest")
         if not options:
@@ -161,6 +168,9 @@ class Owner:
 
     def _restore(self, selectors, point):
         """Restore into running services. The owner looks at a copy first, and takes only a sound one."""
+        points = self.backups.point_ids()
+        if not points or point not in {"latest", *points}:  # the oracle has judged its removal
+            return
         sources = self._sources(selectors)
         running = {data for service in self.site.services if service.state is State.RUNNING for data in service.mounted}
         for copy, entry in self.backups.chosen_copies(point).items():

@@ -56,7 +56,8 @@ class TroubledSite(Site):
         for data in victims:
             self.note(kind, data)
             self.unsound.add(data)
-            self.accidents.append((kind, data))
+            if self.last_stored[data][1]:  # an empty inbox has nothing to lose
+                self.accidents.append((kind, data))
 
     def _wipe(self, service):
         is_dumped = service.method == "dump"

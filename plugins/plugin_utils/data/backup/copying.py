@@ -43,6 +43,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.hindsight import joined_review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import later_dates, with_kept_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import ListedPoint, newest_first
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import retention
@@ -233,6 +234,19 @@ class _Update:
             with _record_failure(self._outcome, f"Recovery point {point.id}: "):
                 self._read_back_or_withdraw(point)
                 self._outcome.copied.append(point.id)
+                self._share_dates(point)
+
+    def _share_dates(self, copied: Point) -> None:
+        """Record the dates that only the target has given in the main repository, as far as that has the copies."""
+        points = self._source.listing.points
+        if copied.id != points[0].id:
+            return
+        review = self._source.catalog.read(points[0]).review
+        if review and copied.review:
+            later = later_dates(review, copied.review, {listed.id for listed in points})
+            if later.data:
+                self._source.catalog.amend(points[0], with_kept_of(review, later))
+                self._source.catalog.listed()  # the amendment for a further repository needs the next serial
 
     def _new_listing(self) -> RepositoryListing:
         return self._target.read_listing(self._source.cluster_id)

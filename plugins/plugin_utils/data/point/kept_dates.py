@@ -86,6 +86,16 @@ def with_kept_of(review: Review, other: Review) -> Review:
     return dataclasses.replace(review, data=baselines)
 
 
+def later_dates(review: Review, other: Review, stored: t.Container[str]) -> Review:
+    """The kept copies in the `stored` points to which another review gives a later date than this one, or the only date."""
+    baselines = {}
+    for lineage, theirs in other.data.items():
+        dates = {kept.point: kept.until for kept in review.of(lineage).kept}
+        if later := [kept for kept in theirs.kept if kept.point in stored and kept.until > dates.get(kept.point, "")]:
+            baselines[lineage] = dataclasses.replace(theirs, kept=later)
+    return Review(baselines)
+
+
 def with_removals(review: Review, stored: t.Container[str]) -> Review:
     """Mark the kept copies whose points the main repository lacks. They stay recorded for the other repositories."""
     baselines = dict(review.data)

@@ -74,7 +74,7 @@ class WriterState(str, enum.Enum):
     """How the services that write to some data were doing when it was copied, from best to worst."""
 
     WELL = "well"
-    CRASHED = "crashed"  #: a task had failed since the previous backup
+    CRASHED = "crashed"  #: a task had failed since the previous backup, or some hours earlier
     FAILING = "failing"
 
     def is_worse_than(self, other: WriterState) -> bool:
@@ -318,6 +318,7 @@ class CopyBaseline:
     doubts: dict[str, Doubt] = dataclasses.field(default_factory=dict)  #: on its copies in points without a review
     troubles: dict[str, WriterTrouble] = dataclasses.field(default_factory=dict)  #: those of its last copy
     last_loss: str = ""  #: the last point in which it had halved, or a service had begun to fail
+    last_crash: str = ""  #: the last point with a newly failed task
     released: str = ""  #: the last point whose backup was told to give up the kept copies
     # Only version 1 sets the following.
     last: CopySize | None = None  #: the newest copy, if that is not `good`

@@ -25,10 +25,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verificat
 FAILING = "its service began to fail"
 _CRASHED = "a task of its service failed"
 _NOT_DUMPED = "its files were copied instead of a dump"
+_REPLACED = "its task got other data in its place"
 #: Days for which a kept copy may stand for further losses.
 _SHARED_DAYS = 7
 #: A loss that follows another within these days is routine, as in a queue or a rotated log, and causes no warning.
 _ROUTINE_DAYS = 14
+#: A crash loop may pause for some hourly backups, but not from one night to the next.
+_RECOVERY_HOURS = 20
 
 
 def reviewed(before: Review, point: Point) -> Review:
@@ -41,27 +44,48 @@ def reviewed(before: Review, point: Point) -> Review:
     if point.ledger:
         known = {ARCHIVE, *(data.lineage for data in point.ledger.data)}
         baselines = {lineage: baseline for lineage, baseline in baselines.items() if lineage in known or baseline.kept}
+    substitutes = {copy.data for copy in point.copies if copy.flaw is Flaw.SUBSTITUTE}
+    claimed = [known for known in point.ledger.data if known.claims] if point.ledger else []
+    replaced = {known.lineage for known in claimed if known.data in substitutes}
+    for lineage in baselines.keys() - {copy.lineage for copy in point.copies}:
+        baselines[lineage] = _without_new_copy(baselines[lineage], point.id, is_replaced=lineage in replaced)
     return dataclasses.replace(before, data=baselines)
+
+
+def _without_new_copy(baseline: CopyBaseline, now: str, *, is_replaced: bool) -> CopyBaseline:
+    """Keep the last copy of data that a substitute has replaced. If a last copy follows a crash, renew the one before."""
+    last = baseline.good
+    if last and last.size and is_replaced:
+        new = KeptCopy(last.point, last.size, _REPLACED, writers=last.writers, is_precaution=True)
+        return _with_kept(baseline, new, now, is_last_good=True)
+    if not last or last.writers is WriterState.WELL:
+        return baseline
+    renewed = [copy for copy in baseline.kept if copy.writers is WriterState.WELL][-1:]
+    kept = [dataclasses.replace(copy, renewed=now) if copy in renewed else copy for copy in baseline.kept]
+    return dataclasses.replace(baseline, kept=kept)
 
 
 def _compared(baseline: CopyBaseline, copy: Copy, now: str) -> CopyBaseline:
     dump_format = "dump" if copy.method == "dump" else ""
-    writers = _writer_state(baseline, copy)
+    if _crashed_writers(baseline, copy):
+        baseline = dataclasses.replace(baseline, last_crash=now)
+    writers = _writer_state(baseline, copy, now)
     size = CopySize(now, copy.size, copy.allocated, dump_format, copy.excludes, copy.files, writers)
     previous = baseline.good
     if previous and previous.size:
         loss = FAILING if _begins_to_fail(baseline, copy) else loss_between(previous, size)
         if reason := loss or _precaution(baseline, copy):
             new = KeptCopy(previous.point, previous.size, reason, writers=previous.writers, is_precaution=not loss)
-            baseline = _with_kept(baseline, new, now, is_last_dump=copy.flaw is Flaw.STAND_IN)
+            baseline = _with_kept(baseline, new, now, is_last_good=copy.flaw is Flaw.STAND_IN)
     good = previous if copy.flaw else size
     return dataclasses.replace(baseline, good=good, is_failing=copy.is_failing, troubles=copy.troubles)
 
 
-def _writer_state(baseline: CopyBaseline, copy: Copy) -> WriterState:
+def _writer_state(baseline: CopyBaseline, copy: Copy, now: str) -> WriterState:
     if copy.is_failing:
         return WriterState.FAILING
-    return WriterState.CRASHED if _has_new_crash(baseline, copy) else WriterState.WELL
+    is_recent = baseline.last_crash and days_between(baseline.last_crash, now) * 24 < _RECOVERY_HOURS
+    return WriterState.CRASHED if is_recent else WriterState.WELL
 
 
 def _begins_to_fail(baseline: CopyBaseline, copy: Copy) -> bool:
@@ -70,23 +94,25 @@ def _begins_to_fail(baseline: CopyBaseline, copy: Copy) -> bool:
     return any(trouble.is_failing and not baseline.was_failing(name) for name, trouble in copy.troubles.items())
 
 
-def _has_new_crash(baseline: CopyBaseline, copy: Copy) -> bool:
-    """Whether a task has failed since the last backup, of a service that was not failing then."""
+def _crashed_writers(baseline: CopyBaseline, copy: Copy) -> list[str]:
+    """The services of which a task has failed since the last backup."""
+    crashed = []
     for name, trouble in copy.troubles.items():
         known = baseline.troubles.get(name, WriterTrouble()).failed_tasks
-        if set(trouble.failed_tasks).difference(known) and not baseline.was_failing(name):
-            return True
-    return False
+        if set(trouble.failed_tasks).difference(known):
+            crashed.append(name)
+    return crashed
 
 
 def _precaution(baseline: CopyBaseline, copy: Copy) -> str:
     """A clause on an event that is usually harmless, but may hide a broken database; empty if there is none."""
     if baseline.has_dump and copy.method != "dump" and not copy.flaw:
         return _NOT_DUMPED
-    return _CRASHED if _has_new_crash(baseline, copy) else ""
+    is_new = any(not baseline.was_failing(name) for name in _crashed_writers(baseline, copy))
+    return _CRASHED if is_new else ""
 
 
-def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_dump: bool) -> CopyBaseline:
+def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_good: bool) -> CopyBaseline:
     """Keep a copy, or renew one that can stand for it. This never drops a kept copy."""
     kept = {copy.point: copy for copy in baseline.kept}
     usable = [copy for copy in baseline.kept if not copy.is_removed and copy.point not in baseline.failed]
@@ -96,7 +122,7 @@ def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_dump:
         renewed += [copy for copy in usable if copy.writers is WriterState.WELL][-1:]
     if new.point in kept:  # such as the last dump of a database that has started afresh
         renewed.append(kept[new.point])
-    elif usable and not is_last_dump and _can_stand_for(usable[-1], new, now):
+    elif usable and not is_last_good and _can_stand_for(usable[-1], new, now):
         renewed.append(usable[-1])
     else:
         kept[new.point] = new
@@ -111,7 +137,11 @@ def _can_stand_for(last: KeptCopy, new: KeptCopy, now: str) -> bool:
     """Whether the last kept copy makes a further one unnecessary. This bounds the points of a busy queue."""
     if not last.since or days_between(last.since, now) >= _SHARED_DAYS or last.writers.is_worse_than(new.writers):
         return False
-    return new.is_precaution or (not last.is_precaution and new.size <= last.size)
+    if days_between(last.point, new.point) >= _SHARED_DAYS:  # the backups had a gap
+        return False
+    if new.is_precaution and new.writers is not WriterState.WELL:  # a crash loop goes on
+        return True
+    return new.size <= last.size and (new.is_precaution or not last.is_precaution)
 
 
 def loss_between(earlier: CopySize, later: CopySize) -> str:

@@ -407,3 +407,51 @@ def test_a_loss_after_the_last_copy_was_removed_keeps_the_one_before(swarm, has_
     shrunk = nights(swarm, MB, MB, MB, keep=rules)[0]
     announced = re.findall(r"(\w+) is kept", " ".join(suspect_warnings(shrunk)))
     assert announced == [point.id for point in older] == swarm.ids()[:-3]
+
+
+def test_a_copy_from_before_a_gap_in_the_backups_stands_for_no_later_one(swarm):
+    points = nights(swarm, 8 * MB) + nights(swarm, 4 * MB, days=60) + nights(swarm, MB)
+    assert left(swarm, points) == [0, 1, 2]
+
+
+def test_a_wiped_copy_does_not_stand_for_the_restored_data(swarm):
+    points = nights(swarm, 1000)
+    restart(swarm, "on-the-wiped-volume")
+    points += nights(swarm, 1000, 8 * MB)
+    restart(swarm, "on-the-restored-data")
+    points += nights(swarm, 8 * MB)
+    assert left(swarm, points) == [0, 2, 3]
+
+
+@pytest.mark.parametrize("interlude", ["down at one backup", "no crash for an hour"])
+def test_a_fresh_setup_renews_the_copy_from_before_an_uneven_crash_loop(swarm, interlude):
+    sound = nights(swarm, 8 * MB)
+    restart(swarm, "first")
+    nights(swarm, 9 * MB)
+    if interlude == "down at one backup":
+        crash(swarm)
+        nights(swarm, 9 * MB)
+    restart(swarm, "second")
+    nights(swarm, 10 * MB, days=10)
+    if interlude == "no crash for an hour":
+        swarm.back_up(hours=1, keep=LAST_1)
+    nights(swarm, MB, MB, days=60)
+    assert left(swarm, sound) == [0]
+
+
+def test_data_that_is_deleted_during_a_crash_loop_keeps_the_copy_from_before(swarm):
+    (sound,) = nights(swarm, MB)
+    restart(swarm, "first")
+    nights(swarm, MB)
+    del swarm.services["db"], swarm.data["w1"]["db"]
+    swarm.back_up(hours=24 * 100, keep=LAST_1)
+    assert sound.id in swarm.ids()
+
+
+def test_the_last_copy_of_a_lost_volume_outlasts_the_restore_of_an_older_one(swarm):
+    older, last = nights(swarm, MB, MB, keep={"keep_last": 2})
+    swarm.data["w1"]["db"] = Stored("created by Swarm")
+    nights(swarm, 0, keep={"keep_last": 2})
+    swarm.restore(next(copy for copy in older.copies if copy.source == "db"), "w1")
+    nights(swarm, MB, MB, days=45, keep={"keep_last": 2})
+    assert left(swarm, [older, last]) == [1]

@@ -20,10 +20,10 @@ LABELLED = {"quorate.swarm.job": "true"}
 class App:
     """An unpinned service with a volume and a command of its own. It has twice exited with 0 on w1, and runs there."""
 
-    def __init__(self, folder, restart, labels=None):
+    def __init__(self, folder, restart, labels=None, mount=None):
         self.swarm = Swarm(folder, "job data")
         self.orchestrator = self.swarm.orchestrator
-        mounts = (Mount(Kind.VOLUME, "rows"),)
+        mounts = (mount or Mount(Kind.VOLUME, "rows"),)
         self.service = Service("app", mounts, homes=("w1",), restart=restart, labels=labels or {})
         self.swarm.deploy([self.service])
         self.start_on("w1")
@@ -172,3 +172,12 @@ def test_giving_up_and_restoring_record_the_task_for_which_a_volume_is_chosen(tm
     volume.lineage.chosen_for.clear()
     assert not app.swarm.run("restore_data", restore_data="service/app", restore_data_confirmed=True).failures
     assert volume.lineage.chosen_for == ["app.1"]
+
+
+def test_a_declared_job_must_not_lose_its_bind_mount(tmp_path):
+    app = App(tmp_path, Restart("none"), LABELLED, Mount(Kind.BIND, "/srv/rows"))
+    assert not app.back_up().failures
+    app.exit()
+    del app.swarm.disks["w1"]["/srv/rows"]
+
+    assert "has lost its bind mount /srv/rows" in app.back_up().failures["m1"]

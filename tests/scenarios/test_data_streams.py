@@ -172,7 +172,7 @@ def test_an_image_crosses_to_the_other_store(lab_factory: LabFactory, module: Ru
         download = {"snapshots": [{**dump, "data": [{**data, "size": stored["size"]}]}], "images": [image], **options}
         check = 'test "$VERSION" = 1; seq 500000 | cmp - "$QUORATE_SWARM_TARGETS/rows"'
         trials = [{"snapshots": [0], "check": check, "image": old_id, "user": "65534", "mounts": [data]}]
-        checked = [{"result": "checked", "problem": "", "limitation": ""}]
+        checked = [{"result": "checked", "problem": "", "limitation": "", "is_rejected": False}]
 
         assert module(lab, "m1", "swarm_data_verify", trials=trials, **download).get("trials") == checked
         assert images(m1) == before

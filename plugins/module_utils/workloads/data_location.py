@@ -210,7 +210,11 @@ class DataLocator:
         self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]], nodes: t.Mapping[int, str]
     ) -> list[TaskData]:
         visitors = self._visitors(service, runs)
-        found = (self._of_slot(service, slot, nodes.get(slot, ""), runs, visitors) for slot in sorted(runs))
+        trusts_owners = not self._may_have_swapped(service, runs, visitors)
+        found = (
+            self._of_slot(service, slot, nodes.get(slot, ""), runs[slot], visitors, trusts_owners)
+            for slot in sorted(runs)
+        )
         return self._without_exchanges(service, [task_data for task_data in found if task_data.data])
 
     def _visitors(self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]]) -> _Visitors:
@@ -227,6 +231,20 @@ class DataLocator:
             meant = guess_chosen_slots(node_id, copy.chosen, slots, claiming) if copy and copy.chosen else set()
             visitors[node_id, data] = {slot: slot in meant for slot in slots}
         return visitors
+
+    def _may_have_swapped(self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]], visitors: _Visitors) -> bool:
+        """Whether a copy has passed from the slot in its record to another, as after a swap or a renumbering."""
+        name = service["Spec"]["Name"]
+        for (node_id, data), slots in visitors.items():
+            copy = self._copy_on(node_id, data)
+            owners = _recorded_owners(copy, name) if copy else set()
+            if copy is None or slots.keys() <= owners:
+                continue
+            for owner in owners:
+                visited = {run.node_id for run in runs.get(owner, ()) if run.created >= copy.chosen}
+                if owner not in runs or (visited | self._claimed_nodes[name, owner]) - {node_id}:
+                    return True
+        return False
 
     def _data(self, service: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:
         """Locate the data of each slot. A service without tasks is represented by its first slot."""
@@ -262,12 +280,13 @@ class DataLocator:
         service: Json,
         slot: int,
         node_id: str,
-        runs: t.Mapping[int, t.Sequence[TaskRun]],
+        runs: t.Sequence[TaskRun],
         visitors: _Visitors,
+        trusts_owners: bool,
     ) -> TaskData:
         choices: dict[int, CurrentCopy] = {}
         for position in range(len(self._data(service, slot, ""))):
-            evidence = self._evidence(service, slot, position, runs, visitors)
+            evidence = self._evidence(service, slot, position, runs, visitors, trusts_owners)
             if evidence:
                 choices[position] = current_copy(evidence)
 
@@ -308,8 +327,9 @@ class DataLocator:
         service: Json,
         slot: int,
         position: int,
-        runs: t.Mapping[int, t.Sequence[TaskRun]],
+        runs: t.Sequence[TaskRun],
         visitors: _Visitors,
+        trusts_owners: bool,
     ) -> Evidence | None:
         """Collect the evidence on one mount of a slot. None if a node reports it as shared storage."""
         name = service["Spec"]["Name"]
@@ -318,7 +338,7 @@ class DataLocator:
         for node_id in sorted(self._claimed_nodes[name, slot or 1] & self._nodes.keys()):
             if self._claims.get((name, slot or 1, self._data(service, slot, node_id)[position])) == node_id:
                 claimed = node_id
-        named = {*(run.node_id for run in runs[slot]), *labelled, claimed} - {""}
+        named = {*(run.node_id for run in runs), *labelled, claimed} - {""}
         anywhere = self._data(service, slot, "")[position]
         is_per_node = "{{" in anywhere.source
         copies: dict[str, DataCopy] = {}
@@ -334,7 +354,7 @@ class DataLocator:
             copy = host.copy_of(data) if host else None
             slots = visitors.get((node_id, data), {})
             if copy:
-                recorded = _recorded_owners(copy, name, runs)
+                recorded = _recorded_owners(copy, name) if slot and trusts_owners else set()
                 if slot in recorded:
                     dedicated.add(node_id)
                 owners = recorded or {visitor for visitor, is_meant in slots.items() if is_meant}
@@ -345,7 +365,7 @@ class DataLocator:
             other_slots = slots.keys() - {slot}
             if other_slots or self._users.get((node_id, data), set()) - {service["ID"]}:
                 of_others.add(node_id)
-        return Evidence(runs[slot], copies, unknown, labelled, of_others, claimed, dedicated)
+        return Evidence(runs, copies, unknown, labelled, of_others, claimed, dedicated)
 
     def _without_exchanges(self, service: Json, found: t.Sequence[TaskData]) -> list[TaskData]:
         """Ignore replicas that have only swapped nodes.
@@ -370,10 +390,10 @@ class DataLocator:
         return TaskData(task.service_id, task.service, task.slot, data, task.node, task.node)
 
 
-def _recorded_owners(copy: DataCopy, service: str, slots: t.Container[int]) -> set[int]:
-    """Those present slots of a service for which a copy was chosen. Scaling to 0 and back can renumber the others."""
+def _recorded_owners(copy: DataCopy, service: str) -> set[int]:
+    """The slots of a service for which a copy was chosen, according to its record."""
     tasks = (task.rpartition(".") for task in copy.chosen_for)
-    return {int(slot) for name, dummy, slot in tasks if name == service and slot.isdecimal() and int(slot) in slots}
+    return {int(slot) for name, dummy, slot in tasks if name == service and slot.isdecimal()}
 
 
 def _claims_on(hosts: t.Mapping[str, HostStorage]) -> Claims:

@@ -6,7 +6,7 @@
 Data is identified by its lineage (module_utils/data/lineage.py). A task that has run on some data has a claim on it. The
 claim is broken if that data is on no node. Whether a task runs on other data is decided by workloads/data_location.py, to
 which the claims are evidence. Either fails every backup that selects the data, until the task is back on it or the user gives
-it up. A declared job may run on any node, so the ledger records its mounts without holding it to them.
+it up. A declared job may run on any node, so the ledger records its local volumes without holding it to them.
 """
 
 from __future__ import annotations
@@ -228,9 +228,10 @@ class LedgerComparison:
 
     # -- what is missing -----------------------------------------------------------------------------------------
 
-    def _binding(self, claims: t.Iterable[Use]) -> list[Use]:
-        """The claims of services that are not declared jobs."""
-        return [claim for claim in claims if claim.service not in self._jobs]
+    def _binding(self, known: KnownData, claims: t.Iterable[Use]) -> list[Use]:
+        """These claims on some data, without those of declared jobs on a local volume, which a prune may remove."""
+        is_prunable = known.kind == "volume" and not known.lineage.startswith(NETWORK_LINEAGE)
+        return [claim for claim in claims if not (is_prunable and claim.service in self._jobs)]
 
     def _lost(self, known: KnownData) -> t.Iterator[MissingData]:
         """The claims on data that is on no node. A slot that was scaled away has none."""
@@ -239,7 +240,7 @@ class LedgerComparison:
         is_network = known.lineage.startswith(NETWORK_LINEAGE)
         if is_network and any(item.remote and item.data == known.data for item in self._swarm.items):
             return  # the user has given it another server or export
-        for claim in self._binding(known.claims) or self._binding(self._stopped_writers(known)):
+        for claim in self._binding(known, known.claims) or self._binding(known, self._stopped_writers(known)):
             service = self._swarm.services.get(claim.service)
             mounts = [mount for mount in service.mounts if mount["Source"] == claim.template] if service else []
             if not service or not mounts:
@@ -410,7 +411,7 @@ class LedgerComparison:
         """The items that replace other data, each with its tasks. Their nodes record that for runs without a ledger."""
         changed = {(gap.key, slot) for gap in self._given_up for slot in gap.slots}
         for known in self._known.values():
-            for claim in self._binding(known.claims):
+            for claim in self._binding(known, known.claims):
                 changed.update((f"{claim.service}:{claim.template}", slot) for slot in self._moved_on(known, claim))
         accepted = {item.key for item in self._other_content} - self.undecided
         keys = accepted | {self._taken_over[mount_slot].key for mount_slot in changed if mount_slot in self._taken_over}

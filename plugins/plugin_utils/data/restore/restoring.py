@@ -63,7 +63,7 @@ class RestoreTarget:
     is_optional: bool = False  #: whether it is restored only if it is missing, and its failure is only a warning
     other_content: str = "unchecked"  #: see swarm_data_restore, also for the next
     is_unrecorded: bool = False
-    tasks: tuple[str, ...] = ()  #: as SERVICE.SLOT, those of which it is the only restored copy
+    tasks: tuple[str, ...] | None = None  #: that will use it, as SERVICE.SLOT. By default, those of the copy
 
     @property
     def data(self) -> LocalData:
@@ -278,7 +278,8 @@ def _with_current_marked(targets: t.Sequence[RestoreTarget]) -> list[RestoreTarg
     copies_per_task = collections.Counter(task for target in targets for task in _mounts_of_tasks(target.copy))
     marked = []
     for target in targets:
-        tasks = {task for task, mount in _mounts_of_tasks(target.copy) if copies_per_task[task, mount] == 1}
+        undisputed = {task for task, mount in _mounts_of_tasks(target.copy) if copies_per_task[task, mount] == 1}
+        tasks = undisputed if target.tasks is None else target.tasks
         is_used_or_alone = any(use.slots or counts[use.service, use.template] == 1 for use in target.copy.uses)
         marked.append(
             dataclasses.replace(target, is_current=target.is_current and is_used_or_alone, tasks=tuple(sorted(tasks)))
@@ -337,7 +338,7 @@ def _volume_step(target: RestoreTarget, dumped_by: str) -> VolumeStep:
         lineage="" if target.remote or copy.is_optional else copy.lineage,
         network=bool(target.remote),
         chosen=target.is_current,
-        chosen_for=list(target.tasks),
+        chosen_for=list(target.tasks or ()),
         excludes=copy.excludes,
         id_range="" if target.remote else copy.id_range,
         created=copy.created,

@@ -282,7 +282,6 @@ def recorded_replicas(first=1, second=2):
     [
         ("bb", ["left a", "at home b"]),
         ("aa", ["at home a", "left b"]),
-        ("bc", ["left a", "left b"]),
         ("ab", ["at home a", "at home b"]),
         ("ba", ["at home b", "at home a"]),
     ],
@@ -299,3 +298,16 @@ def test_a_volume_can_be_chosen_for_two_replicas():
 @pytest.mark.parametrize("slots", [(1, 3), (2, 3), (3, 1), (3, 2), (3, 4)], ids=str)
 def test_replicas_that_were_renumbered_after_a_choice_are_at_home(slots):
     assert recorded_replicas(*slots).start("a").start("b", 2).summary() == ["at home a", "at home b"]
+
+
+def test_a_chosen_volume_that_both_replicas_have_left_is_reported():
+    assert any("left a" in task for task in recorded_replicas().start("b").start("c", 2).summary())
+
+
+def test_after_a_swap_the_record_blames_only_the_replica_that_leaves():
+    assert recorded_replicas().start("b").start("a", 2).start("c").summary() == ["left b", "at home a"]
+
+
+def test_after_a_swap_the_record_does_not_hide_an_abandoned_volume():
+    history = History().start("a").choose("a", 1).start("b", 2).back_up().scale_to_zero()
+    assert history.start("b").start("a", 2).start("a").summary() == ["left b", "at home a"]

@@ -89,3 +89,11 @@ def test_an_exited_service_that_only_resembles_a_server_starts_only_on_request(n
 )
 def test_any_other_service_with_the_default_command_is_started(history, labels, container):
     assert restore({"Condition": "on-failure"}, history, labels, "service/other", container=container)[0].is_awaited
+
+
+def test_a_volume_is_chosen_for_the_replica_that_will_start_on_it():
+    copies = [copy_of("db", "w1", use("db", "db", 1)), copy_of("db", "m1", use("db", "db", 2))]
+    play = data_play(app("db", "db", on=("m1", "w1")))
+    point = point_of(*copies)
+    live = LiveRestore(swarm_of(play), point, copies, Succession.of(point.nodes, play.infos, {}, "restore_data_nodes"))
+    assert {target.host: target.tasks for target in live.targets} == {"m1": ("db.1",), "w1": ("db.2",)}

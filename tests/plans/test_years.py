@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Years of nightly backups of random sites. What is right follows from the test's own record (years/record.py).
+"""Years of nightly backups of random sites.
 
-A sample runs with `make test`, and 1,000 years with `make thorough`.
+Ordinary sites are held to the rules of the manual (years/record.py). Troubled sites are judged by an oracle that knows
+none of these rules (years/oracle.py). Samples run with `make test`; `make thorough` runs 1,000 and 40 years.
 """
 
 from __future__ import annotations
@@ -12,9 +13,12 @@ import collections
 
 import pytest
 from years.backups import Backups
+from years.owner import Owner
+from years.repositories import TwoRepositories
 from years.shortcuts import quick_backups
 from years.simulation import Simulation
 from years.site import Site
+from years.troubled_site import TroubledSite
 
 #: What must happen to the sites of each test.
 EVENTS = {
@@ -35,6 +39,13 @@ SAMPLE = (0, 2, 5, 6, 7, 11, 15)
 #: Any four seeds in a row have ten years.
 SEEDS = 400
 SEEDS_PER_TEST = 40
+#: What must happen to the troubled sites, and what the oracle must have followed to its end.
+TROUBLES = {
+    *("wipe", "lost volume", "corrupt data grows", "crash loop looks alive", "fresh setup after a crash"),
+    *("controller lost", "secondary offline", "failed reads", "remove_points", "promised copy removed"),
+    *("pasted backup_data_give_up", "pasted restore_data", "pasted remove_points", "pasted swarm_prune_all_series"),
+    *("pasted late", "date kept in main", "date kept in secondary", "90 days in main", "90 days in secondary"),
+}
 
 
 def check_sites(staging, days_by_seed, pace):
@@ -56,6 +67,21 @@ def test_a_sample_with_many_incidents(tmp_path):
 @pytest.mark.parametrize("first", range(0, SEEDS, SEEDS_PER_TEST))
 def test_a_century(tmp_path, first):
     check_sites(tmp_path, {seed: 365 * (1 + seed % 4) for seed in range(first, first + SEEDS_PER_TEST)}, pace=1)
+
+
+@pytest.mark.parametrize(
+    ("seeds", "days"), [((1, 3, 4, 5), 150), pytest.param(range(40), 365, marks=pytest.mark.thorough)]
+)
+def test_troubled_sites_keep_sound_copies_and_printed_dates(tmp_path, seeds, days):
+    seen = collections.Counter()
+    faults = []
+    for seed in seeds:
+        with quick_backups(TroubledSite(seed, pace=3), tmp_path, TwoRepositories) as backups:
+            oracle = Owner(backups).run(days)
+        seen += oracle.seen
+        faults += [f"seed {seed} breaks '{promise}' on {detail}" for promise, detail in oracle.faults.items()]
+    assert not faults, "\n".join(faults)
+    assert not TROUBLES - seen.keys()
 
 
 @pytest.mark.parametrize(

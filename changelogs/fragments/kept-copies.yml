@@ -9,8 +9,8 @@ bugfixes:
     backup_data - keep a kept copy to the end of its printed day in every repository. A later loss, a new main
     repository, a lower ``backup_data_kept_copy_days`` or the removal of the newest point could delete it earlier.
   - >-
-    backup_data - ``backup_data_give_up`` releases kept copies only for a named volume or path that is neither missing
-    nor suspect. The remedy for a lost volume deleted those of the service's other volumes.
+    backup_data - ``backup_data_give_up`` no longer releases kept copies; use ``remove_points``.
+    The remedy for a lost volume deleted those of the service's other volumes.
   - backup_data - a failed job no longer makes the files of a running, dumped service suspect.
   - backup_data - do not crash when a volume shrinks after its last point was removed.
   - backup_data - remove a point that ``swarm_prune_all_series`` has spared for a kept copy when that copy expires.

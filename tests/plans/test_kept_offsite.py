@@ -61,12 +61,12 @@ def test_the_date_holds_after_a_change_to_the_main_repository(nights, event, tmp
         assert nights.has_full_copy() is (day <= 12)
 
 
-def test_a_loss_that_a_new_main_repository_cannot_see_is_kept_until_it_is_given_up(nights):
+def test_a_loss_that_a_new_main_repository_cannot_see_is_kept_while_it_is_empty(nights):
     nights.replace_main()
     for day in (2, 20):
         nights.night(day, "")
     assert nights.has_full_copy()
-    nights.night(21, "", backup_data_give_up=["volume/queue-1"])
+    nights.night(21, "new content")
     assert not nights.has_full_copy()
 
 
@@ -78,7 +78,11 @@ def test_a_failed_read_of_the_secondary_forgets_no_date(nights, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setattr(Restic, "read", lambda restic, words: fail() if earlier & set(words) else read(restic, words))
         assert "retention is left to the next backup" in " ".join(nights.night(3, "x").lines)
-    for day in (4, 12, 13):
+        assert (
+            "remove_points"
+            in nights.back_up(4, nights.copy("far", keep_last=1), backup_data_kept_copy_days=10).failures["m1"]
+        )
+    for day in (5, 12, 13):
         nights.night(day, "x")
         assert nights.has_full_copy() is (day <= 12)
 

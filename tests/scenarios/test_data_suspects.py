@@ -87,9 +87,8 @@ def test_an_emptied_volume_and_a_crashed_database(lab_factory, playbook, tmp_pat
         playbook(lab, "backup_data", {**site, **new_main.variables(keep_last=1)})
         assert [point.id for point in far.points()] == [good.id, new_main.points()[0].id]
 
-        volumes = ",".join(f"volume/{copy['source']}" for copy in copies)
-        playbook(lab, "backup_data", site, typed(backup_data_give_up=volumes))
-        assert [len(each.points()) for each in (main, far)] == [1, 1]
+        playbook(lab, "backup_data", site, typed(backup_data_give_up="volume/photos,service/db,service/slow"))
+        assert [each.points()[0].id for each in (main, far)] == [good.id, good.id]
 
 
 def test_lost_packs_are_repaired_by_the_printed_commands(lab_factory, playbook, tmp_path):

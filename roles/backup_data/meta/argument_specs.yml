@@ -37,8 +37,7 @@ argument_specs:
             C(service/NAME), C(stack/NAME) or host paths. Set it with C(-e) for one run.
           - The newest copy of that data stays in the repository.
           - If an entry names no such data, it accepts the suspect copies that it names as good.
-          - If there are none either, C(volume/NAME) or a path releases the kept copies of that data. Retention may
-            then remove them.
+          - Kept copies stay until their date. The role C(remove_points) removes them earlier.
         type: list
         elements: str
         default: []

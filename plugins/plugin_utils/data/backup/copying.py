@@ -41,7 +41,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer
     ResticCopyProgress,
     Show,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.hindsight import joined_review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.hindsight import (
+    joined_review,
+    with_known_crashes,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import later_dates, with_kept_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
@@ -277,10 +280,24 @@ class _Update:
         if present and present[0].id > point.id:
             return point
         before = read_stored_review(self._target, present)
+        if before.unread and self._target.repository.keep and self._was_incomplete(present[0]):
+            self._outcome.problems.append(
+                f"Its retention is postponed again. {' '.join(before.unread)} If the storage works, remove that point "
+                "there with quorate.swarm.remove_points and swarm_data_use_copy."
+            )
         skipped = [f"restic cannot read {name}." for name in self._listing.unreadable if name.startswith(POINTS)]
         before = dataclasses.replace(before, unread=[*before.unread, *skipped])
+        point = with_known_crashes(point, before)
         point = dataclasses.replace(point, review=joined_review(point, before))
         return retention.with_adoptions(point, present, self._target.repository.keep, takes_all=self._takes_all)
+
+    def _was_incomplete(self, listed: ListedPoint) -> bool:
+        """Whether a point of the target repository is known to have a review that lacks something."""
+        try:
+            review = self._target.read(listed).review
+        except SwarmError:
+            return False
+        return bool(review and review.unread)
 
     def _with_new_ids(self, point: Point) -> Point:
         """The point with the snapshot IDs of the target repository.

@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_st
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import SUSPECT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import with_removals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import with_kept_of, with_removals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     KeptCopy,
     Point,
@@ -47,7 +47,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import RepositoryDamage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review, read_stored_review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import is_unreadable_for_good
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
@@ -70,7 +70,9 @@ def open_repository(
         review = read_review(catalog, own, _intact_points(catalog, own, damaged))
         review = with_removals(review, {point.id for point in own})
         skipped = [f"restic cannot read {abridged(catalog.skipped)}."] if catalog.skipped else []
-        opened.reviews[cluster_id] = dataclasses.replace(review, unread=[*review.unread, *skipped])
+        opened.reviews[cluster_id] = dataclasses.replace(
+            review, unread=[*review.unread, *skipped], follows=own[0].id if own else ""
+        )
         opened.ledgers[cluster_id] = ledger_of(_intact_points(catalog, own, damaged))
         newest = next(_intact_points(catalog, own, damaged), None)
         if catalog.skipped:
@@ -150,6 +152,7 @@ def store(
     lines = list(_future_warnings(listing, point))
     point = with_full_ids(point, [*listing.snapshots.data.get(point.id, ()), *listing.unreadable_data])
     point = dataclasses.replace(point, failures=[*point.failures, *damage.failures_of(point)])
+    point = _share_kept_copies(catalog, listing, point)
     point = _with_stored_kept_copies(catalog, listing, _without_removed_data(catalog, listing, point))
     point = with_adoptions(point, listing.points, catalog.repository.keep, takes_all=takes_all)
     unnamed = set(listing.snapshots.data.get(point.id, ())) - point.snapshots
@@ -206,6 +209,18 @@ def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str
                 f"ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(listed.id for listed in ahead)}"
             )
         )
+
+
+def _share_kept_copies(catalog: Catalog, listing: RepositoryListing, point: Point) -> Point:
+    """Add the kept copies of a backup that has finished meanwhile. If its point is the newer one, amend that too."""
+    if not point.review or not listing.points or listing.points[0].id == point.review.follows:
+        return point
+    newest = listing.points[0]
+    other = read_stored_review(catalog, listing.points)
+    if newest.id > point.id and (completed := with_kept_of(other, point.review)) != other:
+        catalog.amend(newest, completed)
+    review = with_kept_of(point.review, other)
+    return dataclasses.replace(point, review=dataclasses.replace(review, unread=[*review.unread, *other.unread]))
 
 
 def _with_stored_kept_copies(catalog: Catalog, listing: RepositoryListing, point: Point) -> Point:

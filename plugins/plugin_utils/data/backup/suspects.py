@@ -54,20 +54,18 @@ class Suspects:
 
     def marked(self, point: Point, give_up: t.Sequence[Selector], days: int) -> Point:
         """The point with its suspect copies marked, and with the next review."""
-        accepted, released = self._given_up(point, give_up)
+        # The remedy for missing data accepts nothing else of its service.
+        accepting = [selector for selector in give_up if not self._comparison.is_settled_by(selector)]
         baselines = dict(self._before.data)
         copies = []
         for copy in point.copies:
             item = self._items[copy.node_id, copy.data]
             baseline = self._before.of(copy.lineage)
-            if copy.lineage in released:
-                baselines[copy.lineage] = dataclasses.replace(
-                    baseline, good=None, kept=[], cleared=point.id, released=point.id
-                )
-            elif copy.lineage in accepted:
+            is_accepted = self._comparison.is_item_named(item, accepting)
+            if is_accepted:
                 baselines[copy.lineage] = dataclasses.replace(baseline, cleared=point.id)
             doubt = self._doubt(point, copy, item)
-            if not doubt and copy.lineage not in accepted and self._has_crashed(copy):
+            if not doubt and not is_accepted and self._has_crashed(copy):
                 doubt = STAND_IN
             troubles = self._troubles(item, baseline, is_stand_in=doubt is STAND_IN)
             is_failing = any(trouble.is_failing for trouble in troubles.values())
@@ -75,28 +73,6 @@ class Suspects:
         point = dataclasses.replace(point, copies=copies)
         review = reviewed(dataclasses.replace(self._before, data=baselines), point)
         return dataclasses.replace(point, review=with_expiry(review, point.id, days))
-
-    def _given_up(self, point: Point, give_up: t.Iterable[Selector]) -> tuple[set[str], set[str]]:
-        """The lineages whose suspect copies the user accepts, and those whose kept copies the user releases.
-
-        An entry has only the first meaning that applies, so that the remedy for one problem gives up nothing else.
-        """
-        accepted: set[str] = set()
-        released: set[str] = set()
-        for selector in give_up:
-            if self._comparison.is_settled_by(selector):
-                continue
-            suspect = set()
-            for copy in point.copies:
-                is_named = self._comparison.is_item_named(self._items[copy.node_id, copy.data], [selector])
-                baseline = self._before.of(copy.lineage)
-                was_suspect = baseline.failing_since or (baseline.has_dump and baseline.is_failing)
-                if is_named and (was_suspect or self._has_crashed(copy)):
-                    suspect.add(copy.lineage)
-            accepted |= suspect
-            if not suspect:
-                released.update(copy.lineage for copy in point.copies if selector.names_data(copy.data))
-        return accepted, released
 
     def _doubt(self, point: Point, copy: Copy, item: DataItem) -> Doubt | None:
         has_wrong_task = any(use.slots for use in item.uses) and not any(use.slots for use in copy.uses)

@@ -69,6 +69,26 @@ def joined_review(point: Point, before: Review) -> Review | None:
     return with_expiry(review, point.id, review.days)
 
 
+def with_known_crashes(point: Point, before: Review) -> Point:
+    """Mark the files of a dumped service whose crash a secondary repository knows of, and a new main repository does not."""
+    if not point.review:
+        return point
+    baselines = dict(point.review.data)
+    copies = []
+    for copy in point.copies:
+        known = before.of(copy.lineage)
+        own = point.review.of(copy.lineage)
+        failing = [point.services[name] for name, trouble in copy.troubles.items() if trouble.is_failing]
+        is_down = known.has_dump and known.is_failing and any(service.restore or service.recipe for service in failing)
+        is_unaware = known.good and own.cleared <= known.good.point and known.good.point not in point.review.kept_points
+        if is_down and is_unaware and copy.method != "dump" and not copy.flaw:
+            baselines[copy.lineage] = dataclasses.replace(own, good=known.good)
+            copies.append(marked(copy, STAND_IN))
+        else:
+            copies.append(copy)
+    return dataclasses.replace(point, copies=copies, review=dataclasses.replace(point.review, data=baselines))
+
+
 def _converted(review: Review) -> Review:
     """A stored review in the current version. Release 1.3.0 drops unknown fields but passes the version on."""
     if review.version == 1:

@@ -65,10 +65,10 @@ def expiry_of(baseline: CopyBaseline, kept: KeptCopy) -> str:
 
 
 def with_kept_of(review: Review, other: Review) -> Review:
-    """Add the kept copies of another review, unless the user has given them up. Of two dates, the later counts."""
+    """Add the kept copies of another review. Of two dates, the later counts."""
     baselines = dict(review.data)
     for lineage, theirs in other.data.items():
-        if not (theirs.kept or theirs.released):
+        if not theirs.kept:
             continue
         own = baselines.get(lineage, theirs)
         by_point = {kept.point: kept for kept in own.kept}
@@ -80,9 +80,7 @@ def with_kept_of(review: Review, other: Review) -> Review:
                 until=max(same.until, kept.until),
                 renewed=max(same.renewed, kept.renewed),
             )
-        released = max(own.released, theirs.released)
-        merged = [by_point[point_id] for point_id in sorted(by_point) if point_id >= released]
-        baselines[lineage] = dataclasses.replace(own, kept=merged, released=released)
+        baselines[lineage] = dataclasses.replace(own, kept=[by_point[point_id] for point_id in sorted(by_point)])
     return dataclasses.replace(review, data=baselines)
 
 

@@ -319,7 +319,6 @@ class CopyBaseline:
     troubles: dict[str, WriterTrouble] = dataclasses.field(default_factory=dict)  #: those of its last copy
     last_loss: str = ""  #: the last point in which it had halved, or a service had begun to fail
     last_crash: str = ""  #: the last point with a newly failed task
-    released: str = ""  #: the last point whose backup was told to give up the kept copies
     # Only version 1 sets the following.
     last: CopySize | None = None  #: the newest copy, if that is not `good`
     flaw: Flaw | None = None  #: that of the newest copy
@@ -356,6 +355,7 @@ class Review:
     unread: list[str] = dataclasses.field(default_factory=list)
     #: By the ID of a point that swarm_prune_all_series has spared for a kept copy, the series that may remove it later.
     adopted: dict[str, str] = dataclasses.field(default_factory=dict)
+    follows: str = ""  #: the newest point when its backup began
 
     @property
     def kept_points(self) -> set[str]:

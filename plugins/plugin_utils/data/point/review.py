@@ -76,7 +76,7 @@ def _compared(baseline: CopyBaseline, copy: Copy, now: str) -> CopyBaseline:
         loss = FAILING if _begins_to_fail(baseline, copy) else loss_between(previous, size)
         if reason := loss or _precaution(baseline, copy):
             new = KeptCopy(previous.point, previous.size, reason, writers=previous.writers, is_precaution=not loss)
-            baseline = _with_kept(baseline, new, now, is_last_good=copy.flaw is Flaw.STAND_IN)
+            baseline = _with_kept(baseline, new, now, is_last_good=baseline.has_dump and not dump_format)
     good = previous if copy.flaw else size
     return dataclasses.replace(baseline, good=good, is_failing=copy.is_failing, troubles=copy.troubles)
 

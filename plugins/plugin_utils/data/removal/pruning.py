@@ -35,7 +35,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 _KEPT = {
     KeepReason.LAST: "Kept {points} for the last copy of {data}. quorate.swarm.remove_points removes it",
     KeepReason.GOOD: "Kept {points} for good copies of {data}, because newer ones are suspect",
-    KeepReason.KEPT: "Kept {points} for {data} from before a possible loss",
+    KeepReason.KEPT: "Kept {points} for {data} from before a possible loss. Only quorate.swarm.remove_points ends that early",
     KeepReason.LACKING: "Kept for data that newer points lack: {points} ({data})",
     KeepReason.COMPLETE: "Kept {points}, because newer points are incomplete",
 }

@@ -14,7 +14,9 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import suspect_warnings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.hindsight import with_known_crashes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import read_overview
 from ansible_collections.quorate.swarm.tests.unit import data_history
@@ -142,13 +144,6 @@ def test_it_also_stays_when_the_emptied_volume_is_removed(swarm):
     assert full.id in swarm.ids()
 
 
-def test_giving_it_up_releases_it(swarm):
-    full = nights(swarm, MB, 0)[0]
-    assert full.id in swarm.back_up(keep=LAST_1, give_up=["service/wiki"]).retention_lines[0]
-    later = nights(swarm, 0, give_up=["volume/db"]) + nights(swarm, 0)
-    assert (swarm.ids(), warned(later)) == ([later[1].id], [])
-
-
 def test_the_warning_the_list_and_a_removal_name_it(swarm, monkeypatch):
     full, emptied = nights(swarm, 20 * MB, 0, keep={})
     (warning,) = suspect_warnings(emptied)
@@ -266,7 +261,7 @@ def assert_kept_as_printed(swarm, point_id, printed, **options):
 
 
 @pytest.mark.parametrize(
-    "options", [{}, {"kept_copy_days": 1}, {"give_up": ["service/db"]}, {"select": "wiki"}], ids=str
+    "options", [{}, {"kept_copy_days": 1}, {"give_up": ["service/db", "volume/db"]}, {"select": "wiki"}], ids=str
 )
 def test_the_printed_date_holds_whatever_later_runs_are_given(swarm, options):
     full, shrunk = nights(swarm, 8 * MB, MB)
@@ -455,3 +450,31 @@ def test_the_last_copy_of_a_lost_volume_outlasts_the_restore_of_an_older_one(swa
     swarm.restore(next(copy for copy in older.copies if copy.source == "db"), "w1")
     nights(swarm, MB, MB, days=45, keep={"keep_last": 2})
     assert left(swarm, [older, last]) == [1]
+
+
+def test_a_small_kept_copy_does_not_stand_for_a_large_precaution(swarm):
+    large = nights(swarm, 2 * MB, MB, 450 * MB)[2]
+    restart(swarm, "crashed")
+    nights(swarm, 450 * MB)
+    assert large.id in swarm.ids()
+
+
+@pytest.mark.parametrize("order", [(0, 1), (1, 0)])
+def test_an_overlapping_backup_loses_no_date(swarm, order):
+    (full,) = nights(swarm, 8 * MB)
+    with mock.patch.object(storing, "store") as postponed:
+        nights(swarm, MB, 8 * MB, days=0.1)
+    for position in order:
+        catalog, point, *others = postponed.call_args_list[position].args
+        storing.store(catalog if position == order[1] else swarm.catalog(), point, *others)
+    assert_kept_as_printed(swarm, full.id, *suspect_warnings(postponed.call_args_list[0].args[1]))
+
+
+@pytest.mark.parametrize("give_up", [[], ["volume/db"]])
+def test_a_secondary_remembers_a_crash_that_a_new_main_repository_has_not_seen(swarm, give_up):
+    nights(swarm, MB, swarm_data_services=DUMP)
+    crash(swarm)
+    (crashed,) = nights(swarm, MB, swarm_data_services=DUMP)
+    swarm.points.stored.clear()
+    (first,) = nights(swarm, MB, swarm_data_services=DUMP, give_up=give_up)
+    assert [bool(copy.suspect) for copy in with_known_crashes(first, crashed.review).copies] == [False, not give_up]

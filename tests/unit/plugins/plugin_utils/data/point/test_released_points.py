@@ -10,9 +10,11 @@ import json
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.pruning import remove_points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import read_overview
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.reading import read_next_part
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 from ansible_collections.quorate.swarm.tests.unit.released_repository import (
@@ -117,3 +119,13 @@ def test_the_copy_from_before_a_volume_was_emptied_is_kept(catalog, listed, expe
     newest = catalog.read(listed[0])
     (inbox,) = [copy for copy in newest.copies if copy.source == "inbox"]
     assert [kept.point for kept in newest.review.of(inbox.lineage).kept] == [whole]
+
+
+def test_its_date_outlasts_the_removal_of_all_later_points(tmp_path):
+    whole, *later = expected_of("1.3.0")["points"]
+    repository = unpacked(tmp_path, "1.3.0")
+    (before,) = (text for text in read_overview(repository, inspect=3).points[-1].kept if "inbox" in text)
+    remove_points(Catalog(repository), later, [], check_mode=False)
+    (only,) = read_overview(repository, inspect=3).points
+    assert (only.id, only.state) == (whole, "complete")
+    assert before.replace(", and for as long as it is empty", "") in only.kept

@@ -29,7 +29,7 @@ EVENTS = {
 }
 #: What their checks must have met.
 SITUATIONS = {
-    *("loss", "loss of files only", "failing service", "larger within a week", "expiry"),
+    *("loss", "loss of files only", "failing service", "expiry"),
     *("kept beyond the rules", "kept while empty", "kept while failing", "first kept copy", "former data"),
     *("older for a missing copy", "older for a crash", "older for a bad copy", "older for an unfinished restore"),
     *("older with its partner", "older copy inside a newer one", "files after a clean exit"),

@@ -69,7 +69,7 @@ class Owner:
             site.note("controller lost")
             self.backups.start_empty(MAIN)
             self.oracle.note_destroyed(MAIN)
-        elif site.happens(0.5):
+        elif site.happens(1.5):
             name = site.chance.choice([MAIN, SECONDARY])
             self.backups.rules[name] = site.chance.choice(RULES)
             site.note("rules changed", self.backups.rules)
@@ -137,7 +137,10 @@ class Owner:
         options = dict(_OPTION.findall(line))
         point = options.pop("swarm_recovery_point", "latest")
         if not options:
-            self._remove("pasted remove_points", name, POINT_ID.findall(line))
+            # An owner who removed every kept copy would leave the oracle nothing to check.
+            kept = " ".join(self.backups.run_list(name))
+            if points := [point_id for point_id in POINT_ID.findall(line) if point_id not in kept]:
+                self._remove("pasted remove_points", name, points)
             return
         option = self.site.chance.choice(sorted(options))
         selectors = options[option].split(",")

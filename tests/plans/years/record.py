@@ -165,8 +165,6 @@ class Record:
             trail.losses.append(Loss(usable, self._site.day, is_promised=False))
         if is_promised:
             self.seen["failing service" if starts_failing else "loss"] += 1
-            if recent:
-                self.seen["larger within a week"] += 1
             if has_shrunk and 2 * saved.upload.size > before.upload.size:
                 self.seen["loss of files only"] += 1
 

@@ -60,7 +60,6 @@ class TwoRepositories(QuickBackups):
         yield mock.patch.object(Repository, "restic", lambda own, part: self.storage[own.location.split("/")[-1]][part])
         yield mock.patch.object(Repository, "restic_with_source", lambda *arguments: copier)
         yield mock.patch.object(catalog.Catalog, "extract_archive", lambda *arguments: None)
-        yield mock.patch.object(catalog, "require_restic", lambda where: None)
         yield mock.patch.object(copying, "require_readable", lambda repository: None)
 
     def _copy_snapshots(self, words, output):

@@ -97,6 +97,7 @@ class QuickBackups(Backups):
 
     def patches(self):
         yield mock.patch.object(concurrent.futures, "ThreadPoolExecutor", _SameThread)
+        yield mock.patch.object(catalog, "require_restic", lambda where: None)
         for function in (moment, created_of):
             yield from _patch_everywhere(function, functools.cache(function))
         yield mock.patch.object(catalog, "listed_points", _parse_each_once(catalog.listed_points))

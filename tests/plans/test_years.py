@@ -69,9 +69,7 @@ def test_a_century(tmp_path, first):
     check_sites(tmp_path, {seed: 365 * (1 + seed % 4) for seed in range(first, first + SEEDS_PER_TEST)}, pace=1)
 
 
-@pytest.mark.parametrize(
-    ("seeds", "days"), [((1, 3, 4, 5), 150), pytest.param(range(40), 365, marks=pytest.mark.thorough)]
-)
+@pytest.mark.parametrize(("seeds", "days"), [(range(3), 150), pytest.param(range(40), 365, marks=pytest.mark.thorough)])
 def test_troubled_sites_keep_sound_copies_and_printed_dates(tmp_path, seeds, days):
     seen = collections.Counter()
     faults = []

@@ -16,7 +16,6 @@ import os
 import shlex
 import shutil
 import tempfile
-import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
@@ -25,7 +24,7 @@ from common import THIS_BUILD, Bench, Series, measured, playbook, sent_module
 from distant_s3 import DistantProxy, S3Request, distant_proxy
 from helpers.s3 import BUCKET, newest_rclone, s3_server
 
-from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, point_id
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
@@ -133,7 +132,7 @@ class ManyVolumes:
         snapshots = self._directory / name / VOLUMES / "snapshots"
         originals = {snapshots / snapshot: (snapshots / snapshot).read_bytes() for snapshot in first.snapshots}
         for day in range(1, KEPT):
-            created = moment_text(time.time() - day * 86400)
+            created = moment_text(moment(first.created) - day * 86400)
             retag = ["tag", "--json", "--quiet", f"--remove=point={first.id}", f"--add=point={point_id(created)}"]
             messages = map(json.loads, repository.restic(VOLUMES).read([*retag, *first.snapshots]).splitlines())
             ids = {
@@ -154,6 +153,9 @@ class ManyVolumes:
             Catalog(repository).write(point, None, self._directory)
 
     def count_nights(self, builds: dict[str, Path]) -> list[Series]:
+        """Count the requests of a night that adds and removes one point in each repository."""
+        ids = {point.id for name in _REPOSITORIES for point in Catalog(self._local(name)).listed()}
+        assert len(ids) == KEPT, "the first night would also copy old points"
         of_controller = {}
         of_all = {PLAIN: [self._plain_requests]}
         of_image = {}

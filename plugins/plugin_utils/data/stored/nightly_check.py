@@ -13,6 +13,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
+import os
 import shutil
 import time
 from pathlib import Path
@@ -56,6 +57,7 @@ def find_new_losses(repository: Repository) -> Losses:
         passed = decode(PassedCheck, json.loads((directory / _RECORD).read_bytes()))
         if passed.holds_for(view):
             address = view.show(view.snapshots.difference(passed.snapshots))
+            _link_checked_index(directory, passed)
             repository.restic_at(address, directory).run(CHECK)
             _remember(directory, view, passed.walked)
             return Losses([], [], [])
@@ -64,6 +66,17 @@ def find_new_losses(repository: Repository) -> Losses:
     if view and not losses:
         _remember(directory, view, int(time.time()))
     return losses
+
+
+def _link_checked_index(directory: Path, passed: PassedCheck) -> None:
+    """Link the index files of the last check from the usual cache, so that restic downloads only the new ones."""
+    checked = set(passed.index)
+    for cached in directory.parent.glob("*/index/*/*"):
+        if cached.name in checked:
+            link = directory / cached.relative_to(directory.parent)
+            with contextlib.suppress(OSError):  # it exists already, or the file system has no hard links
+                link.parent.mkdir(parents=True, exist_ok=True)
+                os.link(cached, link)
 
 
 def _remember(directory: Path, view: SnapshotView, walked: int) -> None:

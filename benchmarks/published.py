@@ -42,7 +42,9 @@ BASELINES = {
     "gzip -t": "`gzip -t`",
     "loop over ssh": "an SSH loop that drains, upgrades and waits",
     "other build": "release 1.2.0",
+    "plain restic": "one restic snapshot of all volumes",
     "play of the two calls": "a play with only the two essential module calls",
+    "release 1.3.0": "release 1.3.0",
     "restart": "a restart of that engine",
     "restic backup": "`restic backup` of the live volume",
     "restic copy": "`restic copy` of the data alone",
@@ -173,6 +175,25 @@ CLAIMS = (
     Claim("The same, bytes read", "data_second_backup", "swarm_data_backup", "busy, read"),
     Claim("A normal night with 100 points, CPU", "data_history", "a normal night"),
     Claim("The weekly night that walks all 100, CPU", "data_history", "a night that walks the history"),
+    Claim("Download of 6 small volumes from S3", "data_volumes", THIS_BUILD, "^6 .*beside release"),
+    Claim("The same, beside restic", "data_volumes", THIS_BUILD, "^6 .*beside plain"),
+    Claim(
+        "Download of 60 small volumes from S3",
+        "data_volumes",
+        THIS_BUILD,
+        "^60 .*beside release",
+        note="each volume starts restic, which derives its key again",
+    ),
+    Claim("The same, beside restic", "data_volumes", THIS_BUILD, "^60 .*beside plain"),
+    Claim(
+        "A night of the AWX example with 60 volumes, controller",
+        "data_volumes",
+        THIS_BUILD,
+        "^60 .*controller",
+        note="the goal is 0.4. Nearly half of the requests fetched index files, most of which the nightly check now takes from the cache; that is not measured yet",
+    ),
+    Claim("The same, with the node", "data_volumes", THIS_BUILD, "^60 .*all requests"),
+    Claim("Nightly growth for an unchanged image", "data_volumes", THIS_BUILD, "^60 .*image"),
     Claim("Second `backup_data`", "data_repeat", THIS_BUILD),
     Claim("Next backup of 10 GB", "data_large", "the whole", "time by bytes"),
     Claim("The same, memory", "data_large", "the whole", "memory by bytes"),
@@ -253,6 +274,11 @@ METHODS = {
     "restic.",
     "data_history": "Node and controller without Ansible, for a busy volume of 30,000 files, with retention in a directory. "
     "The points between are synthetic, each with its own trees.",
+    "data_volumes": "One node with idle volumes of 400 kB and a local image with 10 MB of its own, on S3 with 40 ms for each "
+    "request. A download is the whole restore module without a cache. A night is `backup_data` without a prune, with two "
+    "repositories of 30 mostly synthetic points, and the cache that each release's AWX example has; AWX itself does not run. "
+    "Plain restic has one repository, and neither checks nor retention. Release 1.3.0 is given with `--against`. The recorded "
+    "downloads ran twice, with raised priority on a busy machine.",
     "data_repeat": "The playbook on one node with an unchanged SQLite database, without images. Baseline: release 1.2.0, "
     "given with `--against`.",
     "data_late": "Until a small service of a lost swarm answers, beside a download of five minutes.",

@@ -43,7 +43,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.node_ste
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.pause_victims import pause_victims
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.selection_lines import selection_lines
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import suspect_warnings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import (
+    suspect_warnings,
+    unreleased_warnings,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import report_readiness
@@ -405,6 +408,7 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *new.selection.notes,
         *new.comparison.notes,
         *suspect_warnings(point),
+        *unreleased_warnings(point),
         *new.image_notes(),
         *(note for result in results for note in result.notes),
         *_failed_during_pauses(play, new),

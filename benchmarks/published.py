@@ -190,7 +190,6 @@ CLAIMS = (
         "data_volumes",
         THIS_BUILD,
         "^60 .*controller",
-        note="the goal is 0.4. Nearly half of the requests fetched index files, most of which the nightly check now takes from the cache; that is not measured yet",
     ),
     Claim("The same, with the node", "data_volumes", THIS_BUILD, "^60 .*all requests"),
     Claim("Nightly growth for an unchanged image", "data_volumes", THIS_BUILD, "^60 .*image"),

@@ -82,6 +82,15 @@ def test_troubled_sites_keep_sound_copies_and_printed_dates(tmp_path, seeds, day
     assert not TROUBLES - seen.keys()
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [22, 24])
+def test_a_long_crash_during_which_the_owner_removes_a_kept_copy(tmp_path, seed):
+    with quick_backups(TroubledSite(seed, pace=3), tmp_path, TwoRepositories) as backups:
+        oracle = Owner(backups).run(365)
+    assert not oracle.faults
+    assert oracle.seen["promised copy removed"] and oracle.seen["fresh setup after a crash"]
+
+
 @pytest.mark.parametrize(
     ("seed", "days"), [(2, 30), *(pytest.param(seed, 200, marks=pytest.mark.thorough) for seed in range(7))]
 )

@@ -120,6 +120,8 @@ def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_good:
     renewed = [copy for copy in usable if new.writers.is_worse_than(copy.writers)][-1:]
     if new.writers is not WriterState.WELL:
         renewed += [copy for copy in usable if copy.writers is WriterState.WELL][-1:]
+        # A secondary repository may still have one that was removed from the main one.
+        renewed += [copy for copy in baseline.kept if copy.writers is WriterState.WELL][-1:]
     if new.point in kept:  # such as the last dump of a database that has started afresh
         renewed.append(kept[new.point])
     elif usable and not is_last_good and _can_stand_for(usable[-1], new, now):
@@ -141,6 +143,8 @@ def _can_stand_for(last: KeptCopy, new: KeptCopy, now: str) -> bool:
         return False
     if new.is_precaution and new.writers is not WriterState.WELL:  # a crash loop goes on
         return True
+    if new.reason == FAILING and last.reason != FAILING:  # the user may remove the copy of an intended clean-up
+        return False
     return new.size <= last.size and (new.is_precaution or not last.is_precaution)
 
 

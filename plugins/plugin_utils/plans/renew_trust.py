@@ -28,7 +28,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import require_escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import failed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.renew_trust import RenewTrustOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -49,7 +48,6 @@ class RenewalPlan(Plan):
     unlock_keys: dict[str, str]  #: the swarms whose unlock key is rotated, in the form of rotate_unlock_key_only
     former: dict[str, str]  #: for each host, the SHA-256 of the root CA that is replaced
     is_confirmed: bool = False  #: for any swarm
-    left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each swarm that its settings exclude
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -77,29 +75,21 @@ def plan(play: Play) -> RenewalPlan:
         root_ca = _root_ca(swarm)
         age = days_since(root_ca.root_ca_issued, play.now)
         is_rotating = cluster is not None and cluster.root_rotation_in_progress
-        try:
-            own = play.adopt_settings(swarm.infos, must_agree=True)
-            is_due = is_rotating or age >= own.options_for(RenewTrustOptions).older_than
-            if is_due and cluster and cluster.autolock:
-                require_escrow(own, _ATTEMPTED)
-            if is_due and play.lacks_confirmation(swarm.infos):
-                raise Refused(_ATTEMPTED, "it is not confirmed for this swarm", "Set renew_trust_confirmed to true")
-        except Refused as error:
-            if len(swarms) == 1:
-                raise
-            result.left_out.append(f"swarm {swarm.cluster_id} is skipped: {error}")
-            result.lines.append(failed(result.left_out[-1]))
-            continue
-        if not is_due:
+        own = play.adopt_settings(swarm.infos, must_agree=True)
+        if not is_rotating and age < own.options_for(RenewTrustOptions).older_than:
             result.lines.append(
                 f"swarm {swarm.cluster_id}: its root CA is {age:.1f} days old and will be kept. "
                 "Set renew_trust_older_than to 0 to renew it anyway"
             )
             continue
+        if play.lacks_confirmation(swarm.infos):
+            remedy = "Set renew_trust_confirmed to true for it, or leave it out with --limit. Nothing was changed"
+            raise Refused(_ATTEMPTED, f"it is not confirmed for swarm {swarm.cluster_id}", remedy)
         renewed.append(f"{swarm.cluster_id} ({', '.join(swarm.infos)})")
         result.steps[str(swarm.host)] = swarm.cluster_id
         result.former.update(dict.fromkeys(swarm.infos, root_ca.root_ca_sha256))
         if cluster and cluster.autolock:
+            require_escrow(own, _ATTEMPTED)
             result.unlock_keys[swarm.cluster_id] = ""
     if renewed:
         result.intent = (

@@ -103,9 +103,3 @@
     __swarm_operation: renew_trust
     __swarm_is_confirmed: "{{ __renew_trust_plan.is_confirmed }}"
     __swarm_first_info: __renew_trust_info
-
-- name: Fail when a swarm was skipped
-  ansible.builtin.fail:
-    msg: "{{ __renew_trust_plan.left_out | join('\n') }}"
-  when: __renew_trust_plan.left_out | length > 0
-  run_once: true

@@ -44,7 +44,7 @@ def asked(infos: dict[str, Any], *, days: float = 30, **options: Any) -> Play:
 def test_an_old_swarm_is_renewed_after_a_yes() -> None:
     answer = renew_trust.plan(asked(looked()))
     assert answer.steps == {"m1": "blue"}
-    assert (answer.unlock_keys, answer.former, answer.left_out) == ({"blue": ""}, dict.fromkeys(HOSTS, "old"), [])
+    assert (answer.unlock_keys, answer.former) == ({"blue": ""}, dict.fromkeys(HOSTS, "old"))
     assert "Swarm blue (m1, m2, m3, w1) will get a new root CA" in answer.intent
     assert "old join tokens will be rejected" in answer.intent
 

@@ -190,6 +190,7 @@ OTHER_NAMES = {
     "job": "set by the user",
     "backup_data": "playbook",
     "internal.preflight": "playbook",
+    "remove_points": "playbook",
     "summary": "callback",
     "data.": "node label",
     "first-run.1.": "node label",

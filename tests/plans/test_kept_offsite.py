@@ -89,6 +89,23 @@ def test_a_volume_that_is_lost_with_the_main_repository_returns_from_the_seconda
     assert nights.site.world.hosts["m1"]["data"]["queue-1"] == FULL
 
 
+@pytest.mark.parametrize(("named", "content"), [("service/db", "written since"), ("service/queue", "substitute")])
+def test_a_substitute_is_restored_only_if_its_own_point_is_named(nights, named, content):
+    host = nights.site.world.hosts["m1"]
+    host["data"]["queue-1"] = "substitute"
+    del host["lineages"]["queue-1"]
+    nights.replace_main()
+    assert "has lost its volume queue-1" in nights.back_up(2, nights.copy("far")).failures["m1"]
+    nights.site.world.hosts["m1"]["data"]["queue-1"] = "written since"
+    (snapshot,) = nights.snapshots("repository-new", "points").values()
+    points = {named: json.loads(snapshot["files"]["manifest.json"])["id"]}
+
+    request = {"restore_data": "service/db,service/queue", "swarm_data_points": points, "restore_data_confirmed": True}
+    run = Run(nights.site.world, "restore_data", {**nights.options, **request})
+    assert nights.site.world.hosts["m1"]["data"]["queue-1"] == content
+    assert ("had lost the original data" in str(run.failures)) is (named == "service/db")
+
+
 def test_a_failed_read_of_the_secondary_forgets_no_date(nights, monkeypatch):
     nights.night(2, "x")
     nights.replace_main()

@@ -232,8 +232,8 @@ def plan(play: Play) -> RestoreDataPlan:
     targets = choice.resolved(live.targets, ATTEMPTED)
     _refuse_dumps_of_subpaths(swarm, point, targets)
     undo = parse_undo(options.undo)
-    if not (undo or chosen.is_exact or play.shared.swarm_data_points):
-        refuse_substitutes(point, targets)
+    if not (undo or chosen.is_exact):
+        refuse_substitutes(point, targets, play.shared.swarm_data_points)
     if not undo:
         refuse_missed_tasks(swarm, point, live, succession, play.command)
         reminders += dict.fromkeys(coverage_lines(swarm, live, named))

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import matching_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ATTEMPTED, LiveRestore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
@@ -19,10 +20,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_d
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 
-def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget]) -> None:
-    """Refuse to give a task the copy of what it got in place of its lost data."""
+def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget], data_points: t.Iterable[str]) -> None:
+    """Refuse to give a task the copy of what it got in place of its lost data, unless swarm_data_points names it."""
+    chosen = matching_copies(Selector.parse(list(data_points), "swarm_data_points"), point)
+    chosen_lineages = {copy.lineage for copy in chosen}
     for copy in (target.copy for target in targets):
-        if copy.flaw is Flaw.SUBSTITUTE and any(use.slots for use in copy.uses):
+        if copy.flaw is Flaw.SUBSTITUTE and copy.lineage not in chosen_lineages and any(use.slots for use in copy.uses):
             cause = f"this repository has {point.describe(copy)} only from after its task had lost the original data"
             remedy = (
                 "Find an older recovery point with quorate.swarm.list_backups, and name its secondary repository in "

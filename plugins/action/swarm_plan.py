@@ -225,7 +225,7 @@ class ActionModule(ActionBase):
 def _confirmation(operation: str, pinned: Json, commands: PrintedCommands) -> NextStep:
     variable = f"{operation}_confirmed"
     if commands.is_job:
-        variables = ", ".join(f"{name}: {value}" for name, value in {variable: "true", **pinned}.items())
+        variables = "\n".join(f"{name}: {value}" for name, value in {variable: "true", **pinned}.items())
         return NextStep("carry out the plan, launch a job with the same limit and variables, and", variables)
     options = "".join(f" -e {name}={value}" for name, value in pinned.items())
     if command := confirming_command(variable, context.CLIARGS, commands.access_options()):

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from random import Random
 
+import yaml
 from helpers.backup import ask, create_service
 
 TIMES = 50
@@ -154,7 +155,7 @@ def test_a_point_before_a_step_down_needs_the_archive_of_another_manager(lab_fac
     with lab_factory(managers=2, workers=0) as lab:
         first, second = lab.hosts.values()
         first.run("echo 1 | docker secret create db-password -")
-        time.sleep(25)
+        time.sleep(91)  # a relative time counts from the moment at which the run reads the archive
         first.run("docker secret rm db-password && docker node demote m2")
         removed = time.time()
         second.run("timeout 60 sh -c 'while [ -d /var/lib/docker/swarm/raft/wal-v3-encrypted ]; do sleep 1; done'")
@@ -167,16 +168,19 @@ def test_a_point_before_a_step_down_needs_the_archive_of_another_manager(lab_fac
         for host in (first, second):
             host.run("systemctl stop docker.socket docker.service")
 
-        def restore(name, at, **more):
+        def restore(name, at, env=None, **more):
             source = {"restore_host": name, "swarm_archive": f"{tmp_path}/{name}/latest", "restore_replace_state": True}
-            return playbook(lab, "restore", {**source, **more}, ["-e", f"restore_at={at}"], check_rc=False)
+            return playbook(lab, "restore", {**source, **more}, ["-e", f"restore_at={at}"], check_rc=False, env=env)
 
         assert "promoted again after that point" in " ".join(
             restore("m2", "before:secret/db-password").readable().split()
         )
 
-        plan = restore("m1", f"{int(time.time() - removed) + 24}s").readable()
+        plan = restore("m1", f"{int(time.time() - removed) + 90}s").readable()
         index = re.search(r"restore_confirmed=true -e restore_at=(\d+)", plan)[1]
+        job = restore("m1", f"{int(time.time() - removed) + 90}s", {"AWX_PRIVATE_DATA_DIR": "/tmp/awx_7_k2j1"})
+        printed = re.search(r"and variables, and: (.*?restore_at: (\d+))", job.stdout, re.DOTALL)
+        assert yaml.safe_load(printed[1]) == {"restore_confirmed": True, "restore_at": int(printed[2])}
         assert restore("m1", index, restore_confirmed=True, restore_join=False).rc == 0
         assert names(first) == [[], ["db-password"]]
 

@@ -15,6 +15,7 @@ import pytest
 from helpers import damage
 from helpers.backup import LARGE_CONFIG, archives, ask, engine_started, nodes
 from helpers.damage import Application, config_names, create_config, keys, state
+from helpers.manual import DOCS, code_blocks
 from helpers.restore import engine_off, engine_on, entries, local, switch, unlock
 from helpers.runner import STATS, Runner
 
@@ -99,6 +100,27 @@ def test_each_kind_of_damage(lab_factory, playbook, kind, autolock):
             assert local(m1)["LocalNodeState"] == "locked"
             unlock(m1, lab.unlock_key)
         damage.check_second_manager(m1, lab.add("m2"))
+
+
+def test_the_runbook_puts_back_a_log_that_the_engine_has_cut(lab_factory, playbook):
+    blocks = code_blocks((DOCS / "runbooks/repair.md").read_text(), "console")
+    (commands,) = (block for block in blocks if "FILE.wal.broken" in block)
+    with lab_factory(1, 0) as lab:
+        m1 = lab.hosts["m1"]
+        (segment,) = damage.segments(state(m1))
+        ask(m1, "POST", "/configs/create", {"Name": "early", "Data": base64.b64encode(b"x" * 20_000).decode()})
+        offset = max(damage.entry_frames(segment), key=lambda frame: frame[1])[0]
+        damage.write_snapshot(m1)
+        create_config(m1, "late")
+        engine_off(m1)
+        damage.overwrite(segment, offset + 4096, bytes(4096))  # the engine takes a zeroed sector for a torn write
+        damage.try_to_start(m1)
+        wait_until(lambda: segment.stat().st_size == offset, timeout=30, what="the cut")
+
+        m1.run("cd /var/lib/docker/swarm/raft/wal-v3-encrypted\n" + commands.replace("FILE", segment.stem))
+        playbook(lab, "repair", args=CONFIRMED)
+
+        assert config_names(m1) == {"early", "late"}
 
 
 def test_damage_in_the_middle_needs_its_own_confirmation(lab_factory, playbook):

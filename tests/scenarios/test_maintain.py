@@ -82,7 +82,7 @@ class Old:
 
     def maintain(self, *, check_rc: bool = True, env: Mapping[str, str] | None = None, **options: Any) -> AnsibleRun:
         given = {**self.escrow.configuration, "maintain_confirmed": True, **options}
-        return self.playbook(self.lab, "maintain", given, self.escrow.args, check_rc, env=env)
+        return self.playbook(self.lab, "maintain", given, self.escrow.args, check_rc, env=env, timeout=1200)
 
     def versions(self) -> dict[str, str]:
         found = nodes(self.lab.hosts["m1"])

@@ -65,6 +65,7 @@ class CallbackModule(CallbackBase):
         if not os.environ.keys() >= {"QUORATE_MODULE_CACHE", "ANSIBLE_COLLECTIONS_PATH"}:
             return
         gc.disable()
+        constants.DEFAULT_INTERNAL_POLL_INTERVAL = 0.01  # the default costs each waiting run 3 % of a core
         collection = hashlib.sha256(os.environ["ANSIBLE_COLLECTIONS_PATH"].encode()).hexdigest()[:16]
         cache = Path(os.environ["QUORATE_MODULE_CACHE"], collection)
         cache.mkdir(parents=True, exist_ok=True)

@@ -53,7 +53,9 @@ def restore_options(expected):
     )
 
 
-@pytest.mark.parametrize(("release", "incomplete"), [("1.0.0", 0), ("1.1.0", 1), ("1.2.0", 1), ("1.3.0", 1)])
+@pytest.mark.parametrize(
+    ("release", "incomplete"), [("1.0.0", 0), ("1.1.0", 1), ("1.2.0", 1), ("1.3.0", 1), ("1.4.0", 1)]
+)
 def test_swarm_and_data_come_back_and_are_backed_up_again(lab_factory, playbook, tmp_path, release, incomplete):
     expected = json.loads((RELEASED / release / "data/expected.json").read_text())
     site = unpacked(RELEASED / release / "data/repository.tar.gz", expected, tmp_path)
@@ -64,7 +66,7 @@ def test_swarm_and_data_come_back_and_are_backed_up_again(lab_factory, playbook,
 
         assert ask(host, "GET", "/swarm")["ID"] == expected["cluster_id"]
         assert {each["Spec"]["Name"]: each["ID"] for each in ask(host, "GET", "/services")} == expected["services"]
-        bind_sources = {"uploads": "/srv/uploads", "proxy": "/srv/settings"}
+        bind_sources = {"uploads": "/srv/uploads", "proxy": "/srv/settings" if release == "1.3.0" else "/srv/current"}
         for service in expected["services"]:
             assert tree_in_the_task(host, service) == newest[bind_sources.get(service, service)]
 

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observa
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.stopped_servers import Restart, StoppedServers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.read_path import ReadPath
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import is_left_out
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 
 SERVICE_MISSING = "service_missing"
@@ -73,7 +74,7 @@ def _identity(problem: Problem) -> tuple[str, str]:
 
 def not_checked(seen: Observation) -> list[str]:
     """Name the nodes that are up, but whose hosts have not reported their data, ports and networks."""
-    up = [node for node in seen.nodes if node.state != "down"]
+    up = [node for node in seen.nodes if node.state != "down" and not is_left_out(node)]
     return [seen.name_of(node) for node in up if seen.hosts.get(node.id) not in seen.storage]
 
 

@@ -227,6 +227,18 @@ def test_a_closed_port_waits_for_the_overlay_unless_the_kernel_lacks_ipvs(ipvs: 
     assert bool(phases.decide(play_of(swarm(), after), Expected(), may_wait=True).overlay_seconds) is ipvs
 
 
+@pytest.mark.parametrize(
+    ("role", "state", "is_named"),
+    [("manager", "unknown", False), ("manager", "ready", True), ("worker", "unknown", True)],
+)
+def test_the_kept_entry_of_a_lost_manager_is_no_unchecked_node(role, state, is_named):
+    after = swarm()
+    del after["n1"]
+    after["n0"]["nodes"][1].update(role=role, state=state, manager=None)
+    plan = phases.decide(play_of({}, after), Expected(), may_wait=False)
+    assert bool(plan.stats.not_checked) is is_named
+
+
 @pytest.mark.parametrize(("result", "fails"), [({"state": "quorum_lost"}, True), ({"unreachable": True}, False)])
 def test_a_swarm_without_an_answering_manager_is_named(result: dict[str, Any], fails: bool) -> None:
     after = swarm()

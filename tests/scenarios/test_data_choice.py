@@ -73,6 +73,7 @@ def test_a_lost_swarm_gets_the_newest_copies_from_an_incomplete_point_and_offers
     tasks = markers.tasks(site.lab, 3)
     assert (tasks["db.1"].identity, tasks["wiki.1"].identity) == ("newer", wiki) and "cache.1" in tasks
     assert m1.run(["test", "-e", PAGES], check=False).returncode == 1
-    (offer,) = set(re.findall(r"-e (swarm_data_points=\S+Z)", run.stdout))
+    assert set(re.findall(r"-e swarm_data_points=volume/(\w+)", run.stdout)) == {"db", "wiki"}  # both have shrunk
+    (offer,) = set(re.findall(r"-e (swarm_data_points=volume/wiki=\S+Z)", run.stdout))
     site.run("restore_data", "restore_data=service/wiki", offer, "restore_data_confirmed=true")
     assert m1.run(["sha256sum", PAGES]).stdout == pages

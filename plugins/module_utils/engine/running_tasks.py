@@ -60,15 +60,15 @@ def running_tasks(tasks: t.Iterable[Task], nodes: t.Iterable[Node]) -> list[Task
     return running
 
 
-def is_crash_looping(current: Task, group: t.Sequence[Task]) -> bool:
-    """Whether the last predecessors of a task crashed, and it has not outlived them yet."""
+def is_crash_looping(current: Task, group: t.Sequence[Task], seconds_ago: int = 0) -> bool:
+    """Whether the last predecessors of a task crashed, and it had not outlived them when the tasks were listed."""
     predecessors = [task for task in group if task.state in ENDED][:_CRASHES_OF_A_LOOP]
     if current.is_job or len(predecessors) < _CRASHES_OF_A_LOOP:
         return False
     if any(task.state not in ("failed", "complete") for task in predecessors):
         return False
     longest = max(map(lifetime, predecessors))
-    return longest <= _SHORT_LIFE and seconds_since(current.created) < longest + PROBATION
+    return longest <= _SHORT_LIFE and seconds_since(current.created) - seconds_ago < longest + PROBATION
 
 
 def lifetime(task: Task) -> int:

@@ -28,7 +28,7 @@ from ...engine.activity import abandoned_tasks
 from ...engine.host_storage import HOST_STORAGE, HostStorage
 from ...engine.model import Task, version_tuple
 from ...engine.placement import SchedulerNode, eligible_nodes
-from ...engine.running_tasks import by_service
+from ...engine.running_tasks import by_position, by_service, is_crash_looping
 from ...engine.storage import Policy, bind_paths
 from ...engine.survey import DECISIVE
 from ...errors import DaemonFailed, Refused, SwarmError
@@ -106,8 +106,11 @@ def require_fenced(peers: t.Iterable[Peer]) -> None:
         )
 
 
-def incomplete_services(stored: StoredWorkloads) -> list[str]:
-    """Name the services that were not running in full. A task that waits for its restart has the desired state `ready`."""
+def incomplete_services(stored: StoredWorkloads, age: int = 0) -> list[str]:
+    """Name the services that were not running in full when the state was copied, `age` seconds ago.
+
+    A task that waits for its restart has the desired state `ready`.
+    """
     wanted = [task for task in map(api_task, stored.tasks.values()) if task["DesiredState"] in ("ready", "running")]
     running = {task["ServiceID"] for task in wanted if task["Status"]["State"] == "running"}
     waiting = {task["ServiceID"] for task in wanted if task["Status"]["State"] != "running"}
@@ -117,6 +120,9 @@ def incomplete_services(stored: StoredWorkloads) -> list[str]:
         spec = api_service(service)["Spec"]
         ended = abandoned_tasks(spec, histories[key]) if "Global" in spec["Mode"] else []
         if any(task.node_id in eligible_nodes(places, spec) for task in ended):
+            waiting.add(key)
+        slots = (group for group in by_position(histories[key], spec) if group[0].desired == "running")
+        if any(is_crash_looping(group[0], group, age) for group in slots):
             waiting.add(key)
     incomplete = (service for key, service in stored.services.items() if key in waiting or key not in running)
     return sorted(api_service(service)["Spec"]["Name"] for service in incomplete)
@@ -246,14 +252,14 @@ class ForceNewCluster:
         """Whether the manager gets another raft address. No other manager may ever see its log then."""
         return self.relocation is not None and self.relocation.moves
 
-    def plan_workloads(self, directory: Path, facts: StateFacts) -> None:
-        """Decide which services of a state directory will be parked, and put the consequences into the result."""
+    def plan_workloads(self, directory: Path, facts: StateFacts, age: int = 0) -> None:
+        """Decide which services of a state that is `age` seconds old will be parked, and note the consequences."""
         hosts = [HostStorage.from_facts(entry) for entry in self.params.get("host_storage") or ()]
         if facts.contents is not None and facts.contents.of_kind("tasks"):
             stored = stored_workloads(directory, self._raft_keys(directory))
             if self._here is None:  # while the engine still runs
                 self._here = read_storage(self.host, bind_paths(map(api_service, stored.services.values())))
-            self.incomplete_services = incomplete_services(stored)
+            self.incomplete_services = incomplete_services(stored, age)
             self.servers = archived_servers(stored)
             self._awaits_workers = grace_period.is_needed(stored, self.params.get("lost_nodes") or ())
             policy = Policy.from_options(self.params)

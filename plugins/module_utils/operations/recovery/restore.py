@@ -15,7 +15,7 @@ from pathlib import Path
 from ...address import host_of
 from ...archive import verification
 from ...archive.opened import OpenedArchive, open_archive, require_own_member
-from ...engine.model import version_tuple
+from ...engine.model import seconds_since, version_tuple
 from ...engine.survey import Survey, survey
 from ...errors import BadArchive, Refused, SwarmError, WrongKey
 from ...moment import moment_text
@@ -178,7 +178,7 @@ class Restore(ForceNewCluster):
                 attempted=_ATTEMPTED,
                 remedy="Set move_address to give the manager an address of this host, or restore on a host with that address",
             )
-        self.plan_workloads(self.copy, facts)
+        self.plan_workloads(self.copy, facts, seconds_since(self._manifest.created))
         likeness = self._likeness()
         self.keeps_old = likeness is not StoreRelation.SAME
         before = InitialState(

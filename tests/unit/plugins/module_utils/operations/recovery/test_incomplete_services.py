@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.force_new_cluster import (
@@ -45,3 +47,19 @@ def test_an_ended_global_task_counts_only_where_it_may_run(availability, expecte
     }
     nodes = {"b": Region.of(message((1, b"b"), (3, message((4, availability))), (5, message((1, 2)))))}
     assert incomplete_services(StoredWorkloads({"id": Region.of(service)}, tasks, nodes, {})) == expected
+
+
+@pytest.mark.parametrize(("crashes", "uptime", "expected"), [(2, 1, ["web"]), (2, 300, []), (1, 1, [])])
+def test_a_crash_loop_that_the_archive_has_caught_running(crashes, uptime, expected):
+    day = 86400
+    started = int(time.time()) - day - uptime
+
+    def task(created, desired, state):
+        status = message((1, message((1, created + 6))), (2, state))
+        meta = message((2, message((1, created))))
+        return Region.of(message((2, meta), (4, b"id"), (5, 1), (6, b"a"), (9, status), (10, desired)))
+
+    service = message((1, b"id"), (3, message((1, message((1, b"web"))), (3, b""))))
+    tasks = {str(number): task(started - 12 - 6 * number, SHUTDOWN, FAILED) for number in range(crashes)}
+    tasks["current"] = task(started - 6, RUNNING, RUNNING)
+    assert incomplete_services(StoredWorkloads({"id": Region.of(service)}, tasks, {}, {}), day) == expected

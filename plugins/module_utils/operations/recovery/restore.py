@@ -139,7 +139,7 @@ class Restore(ForceNewCluster):
         manifest = opened.manifest if opened else archive.manifest or {}
         with self.steps.step("check this host"):
             found = survey(self.engine)
-            self._check_host(found, manifest.get("engine", {}).get("version", ""), obstacles)
+            self._check_host(found, manifest, obstacles)
         with self.steps.step("fence the other managers"):
             swarm = self._archived_swarm(manifest)
             self.host.report(swarm)  # the role adds the obstacles of the other hosts
@@ -169,8 +169,9 @@ class Restore(ForceNewCluster):
         )
         return self._checked
 
-    def _check_host(self, found: Survey, engine_version: str, obstacles: Obstacles) -> None:
+    def _check_host(self, found: Survey, manifest: t.Mapping[str, t.Any], obstacles: Obstacles) -> None:
         facts = self.facts
+        engine_version = manifest.get("engine", {}).get("version", "")
         with obstacles.collect():
             self.plan_addresses(
                 facts,
@@ -178,7 +179,7 @@ class Restore(ForceNewCluster):
                 attempted=_ATTEMPTED,
                 remedy="Set move_address to give the manager an address of this host, or restore on a host with that address",
             )
-        self.plan_workloads(self.copy, facts, seconds_since(self._manifest.created))
+        self.plan_workloads(self.copy, facts, seconds_since(manifest.get("created") or ""))
         likeness = self._likeness()
         self.keeps_old = likeness is not StoreRelation.SAME
         before = InitialState(

@@ -206,7 +206,7 @@ def test_a_manager_that_does_not_come_back_stops_only_its_swarm(small_fleet: Fle
                 {"name": "Note it", "ansible.builtin.file": {"path": "/srv/patched", "state": "directory"}},
                 {
                     "name": "Lose its power",
-                    "ansible.builtin.command": "systemctl poweroff",
+                    "ansible.builtin.command": {"cmd": "systemctl poweroff", "creates": "/srv/repaired"},
                     "when": f"inventory_hostname == '{lost}'",
                 },
             ]
@@ -223,7 +223,7 @@ def test_a_manager_that_does_not_come_back_stops_only_its_swarm(small_fleet: Fle
     assert reachable.count("reachable") == 2
 
     hosts[lost].start()
-    tasks.write_text(tasks.read_text().replace("systemctl poweroff", "true"))
+    hosts[lost].run("touch /srv/repaired")
     done = fleet.maintain(maintain_tasks=str(tasks), maintain_pause_after=1)
     assert done.told("Report the result for each node")[0].startswith(f"{lost} was maintained")
     assert fleet.service() == before

@@ -58,7 +58,7 @@ class Screen:
 
     def suggest(self, step: NextStep) -> None:
         text = str(step)
-        if self._width and len(text) > self._width:
+        if "\n" in step.command or (self._width and len(text) > self._width):
             text = f"To {step.purpose}:\n{step.command}"
         self.say(text, verbatim=True)
 

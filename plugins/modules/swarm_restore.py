@@ -198,7 +198,7 @@ guarded_mounts:
   type: dict
   version_added: 1.2.0
 incomplete_services:
-  description: Names of the services that had no running task, or a task that waited to run, when the archive was made.
+  description: Names of the services that had no running task, a task that waited to run, or a crash loop when the archive was made.
   returned: success
   type: list
   elements: str

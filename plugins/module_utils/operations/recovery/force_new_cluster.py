@@ -141,7 +141,7 @@ class ForceNewCluster:
         parking: What is done to the services of the copy; None if it has no tasks.
         relocation: The addresses that the copy gets; None if it keeps its own.
         abandoned: The raft address of the copy if that does not lead to this host; else empty.
-        incomplete_services: The services of the copy with a task that should run, and does not.
+        incomplete_services: The services of the copy with a task that should run, and does not or keeps crashing.
         servers: The services of the copy that should run after a restore.
         starts_exited_servers: Whether the known servers that had exited with status 0 are started.
     """

@@ -97,3 +97,11 @@ def test_the_main_job(lab_factory, engine, profile):
         assert inside(home, LISTING) == files
         assert user.foreign_files() == []
         assert parents_after_move == home.run(PARENTS).stdout == parents
+
+
+def test_the_profile_rust_replaces_the_programs(lab_factory, engine):
+    with lab_factory(managers=1, workers=0, engine=f"{engine.partition('+')[0]}+rust", form_swarm=False) as lab:
+        host = lab.host("m1")
+        assert host.run("sudo --version").stdout.startswith("sudo-rs ")
+        for program in ("cp", "du", "timeout"):
+            assert "uutils" in host.run(f"{program} --version").stdout

@@ -187,7 +187,9 @@ class Host:
 
     def _prepare_disk(self) -> None:
         self.machine.prepare(self.lab.files.public_key())
-        self.kind.profile.set_up(self.machine.root, self.name, old_tools.path(self.lab.files.home))
+        home = self.lab.files.home
+        package_trees = [image.newer_package(home, name) for name in self.kind.profile.newer_packages]
+        self.kind.profile.set_up(self.machine.root, self.name, old_tools.path(home), package_trees)
         settings = self.machine.root / "etc/docker/daemon.json"
         if self.kind.engine_settings and not settings.exists():
             settings.parent.mkdir(exist_ok=True)

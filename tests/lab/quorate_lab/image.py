@@ -20,7 +20,7 @@ from pathlib import Path
 
 from . import mounts, sources
 from .errors import LabError
-from .kinds import Kind
+from .kinds import DEFAULT_ENGINE, Kind
 from .process import execute
 
 PACKAGES = (
@@ -173,6 +173,12 @@ def unpacked_tree(home: Path, suite: str, package: str, architecture: str) -> Pa
             options = ["--variant=extract", "--skip=check/qemu", f"--architectures={architecture}"]
             _mmdebstrap([*options, f"--include={package}", suite, str(root), source])
             return root.rename(tree)
+
+
+def newer_package(home: Path, package: str) -> Path:
+    """Return the files of a package of the next Debian release, and of its dependencies. Raises LabError."""
+    architecture = execute(["dpkg", "--print-architecture"]).stdout.strip()
+    return unpacked_tree(home, ENGINES[DEFAULT_ENGINE].next_suite, package, architecture)
 
 
 def remove_unfinished(home: Path) -> None:

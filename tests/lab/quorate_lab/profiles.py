@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import shutil
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -31,6 +32,8 @@ class Profile:
     engine_settings: dict[str, object] = field(default_factory=dict)
     #: The host's ID of root in containers.
     container_root: int = 0
+    #: Packages of the next Debian release that it has, with their libraries.
+    newer_packages: tuple[str, ...] = ()
 
     @property
     def engine_disk(self) -> str:
@@ -47,10 +50,12 @@ class Profile:
         """What `docker info` reports."""
         return str(Path(self.engine_disk, self.remapped_directory))
 
-    def set_up(self, root: Path, hostname: str, old_tools: Path) -> None:
+    def set_up(self, root: Path, hostname: str, old_tools: Path, package_trees: Iterable[Path]) -> None:
         """Change the disk *root* of a new host. One that was set up before stays as it is."""
         if (root / "home" / USER).exists():
             return
+        for tree in package_trees:
+            execute(["cp", "--archive", "--remove-destination", str(tree / "usr"), str(root)])
         environment = {
             "PATH": "/usr/sbin:/usr/bin",
             "NAME": hostname,
@@ -82,4 +87,5 @@ HARDENED = Profile(
 )
 OLD = Profile("old", ("sudo_user", "old_tools"))
 USERNS = Profile("userns", ("sudo_user", "userns"), {"userns-remap": "default"}, container_root=231072)
-PROFILES = {profile.name: profile for profile in (README, HARDENED, OLD, USERNS)}
+RUST = Profile("rust", ("sudo_user", "rust_tools"), newer_packages=("sudo-rs", "rust-coreutils"))
+PROFILES = {profile.name: profile for profile in (README, HARDENED, OLD, USERNS, RUST)}

@@ -123,7 +123,10 @@ def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_good:
         # A secondary repository may still have one that was removed from the main one.
         renewed += [copy for copy in baseline.kept if copy.writers is WriterState.WELL][-1:]
     if new.point in kept:  # such as the last dump of a database that has started afresh
-        renewed.append(kept[new.point])
+        same = kept[new.point]
+        if same.is_precaution and not new.is_precaution:  # it is announced like a new one
+            same = dataclasses.replace(same, reason=new.reason, since="", is_precaution=False)
+        renewed.append(same)
     elif usable and not is_last_good and _can_stand_for(usable[-1], new, now):
         renewed.append(usable[-1])
     else:

@@ -352,6 +352,17 @@ def test_a_precaution_hides_no_loss(swarm):
     assert (left(swarm, points), warned(points)) == ([0, 2, 3], [3])
 
 
+def test_a_loss_is_announced_although_its_copy_is_kept_as_a_precaution(swarm):
+    (last,) = nights(swarm, 8 * MB)
+    own = swarm.data["w1"]["db"]
+    swarm.data["w1"]["db"] = Stored("created by Swarm")
+    nights(swarm, 0)
+    swarm.data["w1"]["db"] = own
+    (shrunk,) = nights(swarm, MB)
+    (warning,) = suspect_warnings(shrunk)
+    assert f"in {last.id} is kept" in warning and "from 8.0 MB to 1.0 MB" in warning
+
+
 def test_the_last_dump_of_a_service_that_is_scaled_to_0_stays(swarm):
     points = nights(swarm, MB, swarm_data_services=DUMP)
     swarm.apps["db"] = app("db", "db", on=())

@@ -77,6 +77,7 @@ def test_every_playbook_has_a_request_or_only_reports() -> None:
         ("maintain-outdated_engines", "swarm_plan backup", "m1"),
         ("maintain-outdated_engines", "swarm_maintenance begun", "m1"),
         ("move_manager-only_manager", "swarm_info", "m1"),
+        ("move_manager-new_addresses", "swarm_hold after_outage", "m1"),
         ("rejoin_manager", "swarm_node worker", "m1"),
         ("remove_node-running_manager", "swarm_node worker", "m1"),
         ("repair", "preview swarm_repair", "m3"),
@@ -89,6 +90,19 @@ def test_a_call_whose_failure_ansible_passes_over(name: str, kind: str, host: st
         return (call.kind, call.host) in pending and bool(pending.pop())
 
     check_faults(name, tmp_path, is_first_match)
+
+
+@pytest.mark.parametrize("way", ["error", "lost answer"])
+def test_a_move_releases_the_tasks_that_a_failed_call_may_have_held(way: str, tmp_path: Path) -> None:
+    site = Site(tmp_path, None)  # type: ignore[arg-type]
+    case = REQUESTS["move_manager-new_addresses"](site)
+
+    def way_to_fail(call: CallRecord) -> str:
+        return way if call.kind == "swarm_hold after_outage" else ""
+
+    run = FailingRun(site.world, "move_manager", case.options, way_to_fail, lambda call, failed: None)
+    assert run.failed_call and not run.failures and case.done()
+    assert "swarm_hold absent after_outage" in [call.kind for call in run.calls]
 
 
 @pytest.mark.thorough

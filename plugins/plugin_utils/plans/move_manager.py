@@ -222,8 +222,10 @@ def move(play: Play) -> ManagerMovePlan:
             f"move {host}", cause, "Check that the managers reach one another at those addresses, and run again"
         )
     view = play.latest("swarm_managers_group")[step.through or host]
+    released = hold_report(play)
     result = ManagerMovePlan(
-        lines=list(dict.fromkeys(hold_report(play).lines)),  # every host has the one result
+        lines=list(dict.fromkeys(released.lines)),  # every host has the one result
+        failures=released.failures[:1],
         through=JoinEndpoint(step.through or host, step.cluster_id, step.address),
         expected=[node.id for node in view.nodes if node.is_back],
         remove_addresses={host: step.old} if step.old else {},

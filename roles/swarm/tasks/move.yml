@@ -40,9 +40,9 @@
   quorate.swarm.swarm_hold:
     after_outage: true
     wait_timeout: "{{ __swarm_prepare.seconds }}"
-  register: __swarm_outage_held
   delegate_to: "{{ __swarm_moved_host }}"
   run_once: true
+  ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles a missing quorum, and the last check a moved task
   when: __swarm_prepare.holds_tasks
 
@@ -53,7 +53,9 @@
   register: __swarm_outage_released
   delegate_to: "{{ __swarm_moved_host }}"
   run_once: true
-  when: __swarm_outage_held.services | default([]) | length > 0
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the planner fails
+  when: __swarm_prepare.holds_tasks
 
 - name: "Wait up to {{ __swarm_prepare.seconds }} s for a quorum"
   # noqa name[template] -- the callback shows this name during the wait

@@ -51,6 +51,8 @@ INDEPENDENT = (
     *(("*", call, REJOINS) for call in ("swarm_member *", "swarm_node", "swarm_hold absent")),
     # A host that has not come back with its own state joins again.
     *(("*", call, REJOINS) for call in ("swarm_engine started", "swarm_unlock", "swarm_reconnect")),
+    # Ending the run would bring back no task that has moved. The last check fails for such a task.
+    ("move_manager", "swarm_hold after_outage", "*"),
     # Each drain checks where its tasks can go.
     ("drain_managers", "swarm_node drain", "swarm_node drain"),
     # A later call has read the new key and stored it, which unsafe_state() requires.

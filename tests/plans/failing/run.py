@@ -20,7 +20,7 @@ STATEMENTS = ("assert", "debug", "fail", "set_fact", "set_stats")
 ON_CONTROLLER = ("swarm_plan", "swarm_escrow", "swarm_recovery_point", "swarm_recovery_point_info", "escrow_write")
 #: The options that say what a module does, by their values and by being true.
 SELECTORS = ("operation", "phase", "step", "state", "role", "availability", "level")
-SWITCHES = ("rejoin", "rotate", "step_down")
+SWITCHES = ("rejoin", "rotate", "step_down", "after_outage")
 
 
 @dataclasses.dataclass

@@ -79,6 +79,20 @@ class Trail:
     def newest_usable(self):
         return next((saved for saved in reversed(self.copies.values()) if saved.is_usable), None)
 
+    @property
+    def may_outlast_dates(self):
+        """Whether the data is empty or its service is failing, so that kept copies may stay."""
+        is_empty = not (self.last.upload.size and self.previous.upload.size)
+        return self.last.state in (*_CRASHED, State.EXITED) or is_empty
+
+    def fallbacks(self, today):
+        """The points that may stay for the checked copies: their own, or else that of the usable copy before."""
+        newest = max(self.checked, default="")
+        for checked, day in self.checked.items():
+            if today - day <= KEPT_DAYS or (self.failed_in and checked == newest) or self.may_outlast_dates:
+                earlier = [point for point, saved in self.copies.items() if saved.is_usable and point < checked]
+                yield from [checked] if checked in self.copies else earlier[-1:]
+
 
 def periods_of(moment: datetime.datetime):
     """The period of each rule of restic forget that a time is in."""
@@ -122,6 +136,10 @@ class Record:
             self._fault("the selected data is stored", f"{stored} instead of {expected}")
         for upload in uploads:
             self._add_copy(point, upload)
+        for data, trail in self._trails.items():
+            if data not in stored and trail.previous and trail.previous.state in (*_CRASHED, State.EXITED):
+                for loss in trail.losses:
+                    loss.renewed = site.day
         if is_complete:
             self._complete.add(point)
         self.seen["backup"] += 1
@@ -269,8 +287,7 @@ class Record:
                 self.seen["kept beyond the rules"] += 1
                 if is_due:
                     self.seen["kept while failing" if is_failing else "kept while empty"] += 1
-        may_last = last.state in (*_CRASHED, State.EXITED) or not (last.upload.size and trail.previous.upload.size)
-        if not may_last:
+        if not trail.may_outlast_dates:
             expired = [loss for loss in trail.losses if day - max(loss.noticed, loss.renewed) > KEPT_DAYS]
             trail.losses = [loss for loss in trail.losses if loss not in expired]
             self.seen["expiry"] += len(expired)
@@ -294,8 +311,7 @@ class Record:
             complete = [point for point, saved in trail.copies.items() if saved.is_usable and point in self._complete]
             verified = [point for point, saved in trail.copies.items() if saved.is_usable and point < trail.failed_in]
             others.difference_update(complete[-1:], self._ruled(verified))
-            recent = [point for point, day in trail.checked.items() if self._site.day - day <= KEPT_DAYS]
-            others.difference_update(recent, list(trail.checked)[-1:] if trail.failed_in else ())
+            others.difference_update(trail.fallbacks(self._site.day))
         others.discard(max(points & self._complete, default=""))
         from_losses = [{loss.before.point for loss in trail.losses} & others for trail in self._trails.values()]
         if unexplained := others.difference(*from_losses):

@@ -142,13 +142,14 @@ def test_a_second_backup_does_not_report_the_copies_of_the_first(site):
 
 
 @thorough
-@pytest.mark.parametrize(("hosts", "warns"), [("w1:m1", True), ("m1:w1", False)])
-def test_settings_that_the_first_host_lacks_cause_a_warning(site, hosts, warns):
+@pytest.mark.parametrize("hosts", ["w1:m1", "m1:w1"])
+def test_the_settings_of_the_managers_apply_whichever_host_is_first(site, hosts):
     site.world.add_swarm(RED, ["m1"], ["w1"])
+    nas = site.controller / "nas"
     (site.world.folder / "group_vars").mkdir()
-    (site.world.folder / "group_vars/swarm_managers.yml").write_text("swarm_wait_timeout: 5")
-    run = site.play(write_play(site, hosts, roles=["quorate.swarm.prepare"]))
-    assert ("lacks these settings of m1: swarm_wait_timeout" in " ".join(run.output.split())) == warns, run.output
+    (site.world.folder / "group_vars/swarm_managers.yml").write_text(json.dumps({"swarm_copies": [str(nas)]}))
+    run = site.play(write_play(site, hosts, roles=["quorate.swarm.backup"]))
+    assert run.status == 0 and len(list(nas.glob("*.tar.gz"))) == 1, run.output
 
 
 def test_a_playbook_refuses_an_invalid_option_before_any_module(site):

@@ -278,7 +278,8 @@ class Record:
             if not loss.is_promised:
                 continue
             is_due = day - loss.noticed >= KEPT_DAYS
-            if not loss.before.is_usable or (is_due and not (is_failing or is_empty)):
+            has_failed_since = is_failing and loss.before.state not in (*_CRASHED, State.EXITED)
+            if not loss.before.is_usable or (is_due and not (has_failed_since or is_empty)):
                 loss.is_promised = False
             elif loss.before.point not in points or loss.before.upload.snapshot not in snapshots:
                 self._fault("the copy from before a loss stays", f"{loss.before}, lost on day {loss.noticed}, is gone")
@@ -286,7 +287,7 @@ class Record:
             elif loss.before.point not in ruled:
                 self.seen["kept beyond the rules"] += 1
                 if is_due:
-                    self.seen["kept while failing" if is_failing else "kept while empty"] += 1
+                    self.seen["kept while failing" if has_failed_since else "kept while empty"] += 1
         if not trail.may_outlast_dates:
             expired = [loss for loss in trail.losses if day - max(loss.noticed, loss.renewed) > KEPT_DAYS]
             trail.losses = [loss for loss in trail.losses if loss not in expired]

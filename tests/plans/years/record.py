@@ -172,6 +172,9 @@ class Record:
         # Whether a server that has ended with status 0 is failing is left to the product.
         may_be_failing = saved.state in (State.CRASHED, State.EXITED) and saved.state is not was
         lacks_dump = before.upload.is_dump and not saved.upload.is_dump
+        if saved.upload.is_dump and not before.upload.is_dump:
+            for loss in trail.losses:
+                loss.renewed = self._site.day
         if not (starts_failing or has_shrunk or may_be_failing or lacks_dump):
             return
         recent = [loss for loss in trail.losses if self._site.day - loss.noticed < SHARED_DAYS]

@@ -60,6 +60,11 @@ def _without_new_copy(baseline: CopyBaseline, now: str, *, is_replaced: bool) ->
         return _with_kept(baseline, new, now, is_last_good=True)
     if not last or last.writers is WriterState.WELL:
         return baseline
+    return _with_sound_copy_renewed(baseline, now)
+
+
+def _with_sound_copy_renewed(baseline: CopyBaseline, now: str) -> CopyBaseline:
+    """Start the days of the newest kept copy that follows no crash again."""
     renewed = [copy for copy in baseline.kept if copy.writers is WriterState.WELL][-1:]
     kept = [dataclasses.replace(copy, renewed=now) if copy in renewed else copy for copy in baseline.kept]
     return dataclasses.replace(baseline, kept=kept)
@@ -72,6 +77,8 @@ def _compared(baseline: CopyBaseline, copy: Copy, now: str) -> CopyBaseline:
     writers = _writer_state(baseline, copy, now)
     size = CopySize(now, copy.size, copy.allocated, dump_format, copy.excludes, copy.files, writers)
     previous = baseline.good
+    if previous and dump_format and not previous.dump_format:  # scaling to 0 may have hidden a crash
+        baseline = _with_sound_copy_renewed(baseline, now)
     if previous and previous.size:
         loss = FAILING if _begins_to_fail(baseline, copy) else loss_between(previous, size)
         if reason := loss or _precaution(baseline, copy):

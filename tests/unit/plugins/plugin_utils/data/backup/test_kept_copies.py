@@ -370,6 +370,18 @@ def test_the_last_dump_of_a_service_that_is_scaled_to_0_stays(swarm):
     assert (left(swarm, points), warned(points)) == ([0, 2], [])
 
 
+def test_the_last_dump_gets_its_days_again_when_a_stopped_database_starts_afresh(swarm):
+    (dumped,) = nights(swarm, MB, swarm_data_services=DUMP)
+    swarm.apps["db"] = app("db", "db", on=())
+    nights(swarm, MB, MB, days=40, swarm_data_services=DUMP)
+    del swarm.apps["db"]
+    nights(swarm, 1000, swarm_data_services=DUMP)
+    nights(swarm, 1000, days=89, swarm_data_services=DUMP)
+    assert dumped.id in swarm.ids()
+    nights(swarm, 1000, days=2, swarm_data_services=DUMP)
+    assert dumped.id not in swarm.ids()
+
+
 def test_a_crash_counts_although_another_writer_is_failing(swarm):
     add_failed_job(swarm)
     points = nights(swarm, MB, MB)

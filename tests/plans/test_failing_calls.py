@@ -13,6 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from cases import RED
 from failing.branches import Branches
 from failing.preconditions import IRREVERSIBLE, Preconditions
 from failing.requests import REPORTING, REQUESTS
@@ -92,17 +93,29 @@ def test_a_call_whose_failure_ansible_passes_over(name: str, kind: str, host: st
     check_faults(name, tmp_path, is_first_match)
 
 
-@pytest.mark.parametrize("way", ["error", "lost answer"])
-def test_a_move_releases_the_tasks_that_a_failed_call_may_have_held(way: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("kind", "way", "runs"),
+    [
+        ("swarm_hold after_outage", "error", 1),
+        ("swarm_hold after_outage", "lost answer", 1),
+        ("swarm_hold absent after_outage", "unreachable", 2),
+    ],
+)
+def test_a_move_of_managers_leaves_no_task_held(kind: str, way: str, runs: int, tmp_path: Path) -> None:
     site = Site(tmp_path, None)  # type: ignore[arg-type]
     case = REQUESTS["move_manager-new_addresses"](site)
+    site.world.swarms[RED].update(databases={"db": site.world.hosts["w1"]["node"]}, held_after_outage=["db"])
 
-    def way_to_fail(call: CallRecord) -> str:
-        return way if call.kind == "swarm_hold after_outage" else ""
+    def move(way_to_fail: Callable[[CallRecord], str]) -> FailingRun:
+        return FailingRun(site.world, "move_manager", case.options, way_to_fail, lambda call, failed: None)
 
-    run = FailingRun(site.world, "move_manager", case.options, way_to_fail, lambda call, failed: None)
-    assert run.failed_call and not run.failures and case.done()
-    assert "swarm_hold absent after_outage" in [call.kind for call in run.calls]
+    run = move(lambda call: way if call.kind == kind else "")
+    assert run.failed_call
+    if runs == 2:
+        assert run.failures
+        run = move(lambda call: "")
+    assert not run.failures and case.done()
+    assert "held_after_outage" not in site.world.swarms[RED]
 
 
 @pytest.mark.thorough

@@ -37,7 +37,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint, with_their_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import single_manager_move
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report, moved_in_outage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import (
+    has_outage_holds,
+    hold_report,
+    moved_in_outage,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, silent_workers
 
 
@@ -72,6 +76,7 @@ class PreparationPlan(Plan):
     prefix: int  #: likewise; 0 to detect it
     seconds: int  #: how long to wait for the quorum
     holds_tasks: bool = False  #: whether those addresses bring a lost quorum back
+    release_through: str = ""  #: the manager that releases those holds, or those of an earlier run
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -198,8 +203,12 @@ def verify_alone(play: Play) -> Plan:
 @PLANNER.phase(required=["__swarm_moving", "__swarm_info"], ignored=["__swarm_later"])
 def prepare(play: Play) -> PreparationPlan:
     """Restore the quorum with the old addresses, if several managers have lost theirs."""
-    step = next_step(play, play.required("moving", CurrentMove).host)
+    host = play.required("moving", CurrentMove).host
+    step = next_step(play, host)
     interface, prefix = parse_interface(play.shared.swarm_interface)
+    holds_tasks = bool(step.lend) and not step.through
+    manager = step.through or host
+    has_holds = holds_tasks or has_outage_holds(play.latest("swarm_managers_group")[manager])
     return PreparationPlan(
         lines=[f"Will add the old raft address to {', '.join(step.lend)} temporarily"] if step.lend else [],
         old=step.old,
@@ -207,7 +216,8 @@ def prepare(play: Play) -> PreparationPlan:
         interface=interface,
         prefix=prefix,
         seconds=_QUORUM_TIMEOUT if step.lend else _SETTLE_TIMEOUT,
-        holds_tasks=bool(step.lend) and not step.through,
+        holds_tasks=holds_tasks,
+        release_through=manager if has_holds else "",
     )
 
 

@@ -51,11 +51,11 @@
     after_outage: true
     state: absent
   register: __swarm_outage_released
-  delegate_to: "{{ __swarm_moved_host }}"
+  delegate_to: "{{ __swarm_prepare.release_through or __swarm_moved_host }}"
   run_once: true
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner fails
-  when: __swarm_prepare.holds_tasks
+  when: __swarm_prepare.release_through | length > 0
 
 - name: "Wait up to {{ __swarm_prepare.seconds }} s for a quorum"
   # noqa name[template] -- the callback shows this name during the wait

@@ -47,6 +47,8 @@ def workload_facts(call: Call):
                 }
             elif node_id in call.world.swarm(call.name).get("held", ()):
                 spec["Labels"] = {HOLD: Hold(node_id, "2026-01-01T00:00:00Z").label()}
+            elif name in call.world.swarm(call.name).get("held_after_outage", ()):
+                spec["Labels"] = {HOLD: Hold(node_id, "2026-01-01T00:00:00Z", after_outage=True).label()}
             services.append({"ID": name, "Spec": spec})
             running = {"Slot": 1, "Status": {"State": "running"}, "DesiredState": "running"}
             tasks.append(Task.from_api({"ID": f"{name}.1", "ServiceID": name, "NodeID": node_id, **running}))
@@ -59,6 +61,8 @@ def workload_facts(call: Call):
 def swarm_hold(call: Call):
     call.require_manager()
     if call.options["after_outage"]:  # simulated tasks never move
+        if call.options["state"] == "absent" and not call.check:
+            call.world.swarm(call.name).pop("held_after_outage", None)
         return encode(HoldResult(changed=False, services=[], impact=[]))
     swarm, wanted = call.world.swarm(call.name), call.options["state"] == "present"
     node, entry = call.node(call.options["node"])

@@ -169,7 +169,7 @@ def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Seq
     subject = "it" if len(group) == 1 else "it, and any data of the same pause or dump that must match it,"
     names = shlex.quote(",".join(member.selector for member in group))
     older = [other.point for other in baseline.kept if other.renewed == point.id and other.point < kept.point]
-    caveat = f" That copy follows a crash, so the one in {older[0]} is kept too." if older else ""
+    caveat = f" That copy may follow a crash, so the one in {older[0]} is kept too." if older else ""
     yield (
         f"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: "
         f"{kept.reason}.{caveat} If that was intended, there is nothing to do. Otherwise restore {subject} with ansible-playbook "

@@ -60,12 +60,11 @@ def _without_new_copy(baseline: CopyBaseline, now: str, *, is_replaced: bool) ->
         return _with_kept(baseline, new, now, is_last_good=True)
     if not last or last.writers is WriterState.WELL:
         return baseline
-    return _with_sound_copy_renewed(baseline, now)
+    return _with_renewed(baseline, [copy for copy in baseline.kept if copy.writers is WriterState.WELL][-1:], now)
 
 
-def _with_sound_copy_renewed(baseline: CopyBaseline, now: str) -> CopyBaseline:
-    """Start the days of the newest kept copy that follows no crash again."""
-    renewed = [copy for copy in baseline.kept if copy.writers is WriterState.WELL][-1:]
+def _with_renewed(baseline: CopyBaseline, renewed: list[KeptCopy], now: str) -> CopyBaseline:
+    """Start the days of these kept copies again."""
     kept = [dataclasses.replace(copy, renewed=now) if copy in renewed else copy for copy in baseline.kept]
     return dataclasses.replace(baseline, kept=kept)
 
@@ -78,7 +77,9 @@ def _compared(baseline: CopyBaseline, copy: Copy, now: str) -> CopyBaseline:
     size = CopySize(now, copy.size, copy.allocated, dump_format, copy.excludes, copy.files, writers)
     previous = baseline.good
     if previous and dump_format and not previous.dump_format:  # scaling to 0 may have hidden a crash
-        baseline = _with_sound_copy_renewed(baseline, now)
+        sound = [kept for kept in baseline.kept if kept.writers is WriterState.WELL]
+        dumps = [kept for kept in baseline.kept if kept.reason == _NOT_DUMPED]
+        baseline = _with_renewed(baseline, [*sound[-1:], *dumps[-1:]], now)
     if previous and previous.size:
         loss = FAILING if _begins_to_fail(baseline, copy) else loss_between(previous, size)
         if reason := loss or _precaution(baseline, copy):

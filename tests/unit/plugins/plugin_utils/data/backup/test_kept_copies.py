@@ -370,10 +370,11 @@ def test_the_last_dump_of_a_service_that_is_scaled_to_0_stays(swarm):
     assert (left(swarm, points), warned(points)) == ([0, 2], [])
 
 
-def test_the_last_dump_gets_its_days_again_when_a_stopped_database_starts_afresh(swarm):
+@pytest.mark.parametrize("last_size", [MB, 0], ids=["untouched", "wiped"])
+def test_the_last_dump_gets_its_days_again_when_a_stopped_database_starts_afresh(swarm, last_size):
     (dumped,) = nights(swarm, MB, swarm_data_services=DUMP)
     swarm.apps["db"] = app("db", "db", on=())
-    nights(swarm, MB, MB, days=40, swarm_data_services=DUMP)
+    nights(swarm, MB, last_size, days=40, swarm_data_services=DUMP)
     del swarm.apps["db"]
     nights(swarm, 1000, swarm_data_services=DUMP)
     nights(swarm, 1000, days=89, swarm_data_services=DUMP)

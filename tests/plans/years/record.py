@@ -74,6 +74,8 @@ class Trail:
     failed_in: str = ""  #: the point whose copy failed verification, until a newer one passes
     #: The points whose copy passed its check, oldest first, each with the last day on which it was needed as a fallback.
     checked: dict[str, int] = dataclasses.field(default_factory=dict)
+    #: The points with its last copy before its task got other data, each with the last day of that.
+    replaced: dict[str, int] = dataclasses.field(default_factory=dict)
     losses: list[Loss] = dataclasses.field(default_factory=list)
 
     def newest_usable(self):
@@ -86,12 +88,12 @@ class Trail:
         return self.last.state in (*_CRASHED, State.EXITED) or is_empty
 
     def fallbacks(self, today):
-        """The points that may stay for the checked copies: their own, or else that of the usable copy before."""
+        """The points that may stay for checked or replaced copies: their own, or else that of the usable copy before."""
         newest = max(self.checked, default="")
-        for checked, day in self.checked.items():
-            if today - day <= KEPT_DAYS or (self.failed_in and checked == newest) or self.may_outlast_dates:
-                earlier = [point for point, saved in self.copies.items() if saved.is_usable and point < checked]
-                yield from [checked] if checked in self.copies else earlier[-1:]
+        for kept, day in [*self.checked.items(), *self.replaced.items()]:
+            if today - day <= KEPT_DAYS or (self.failed_in and kept == newest) or self.may_outlast_dates:
+                earlier = [point for point, saved in self.copies.items() if saved.is_usable and point < kept]
+                yield from [kept] if kept in self.copies else earlier[-1:]
 
 
 def periods_of(moment: datetime.datetime):
@@ -136,13 +138,21 @@ class Record:
             self._fault("the selected data is stored", f"{stored} instead of {expected}")
         for upload in uploads:
             self._add_copy(point, upload)
-        for data, trail in self._trails.items():
-            if data not in stored and trail.previous and trail.previous.state in (*_CRASHED, State.EXITED):
-                for loss in trail.losses:
-                    loss.renewed = site.day
+        self._note_missing_copies(stored)
         if is_complete:
             self._complete.add(point)
         self.seen["backup"] += 1
+
+    def _note_missing_copies(self, stored):
+        substituted = {data.source for data in stored if data.is_substitute}
+        for data, trail in self._trails.items():
+            if data in stored or not trail.previous:
+                continue
+            if data.source in substituted:
+                trail.replaced[trail.previous.point] = self._site.day
+            if trail.previous.state in (*_CRASHED, State.EXITED):
+                for loss in trail.losses:
+                    loss.renewed = self._site.day
 
     def _current_groups(self):
         for data, service in self._selected.items():

@@ -1011,18 +1011,16 @@ releases:
         - swarm_data_backup - return the number of files of each copy in ``stored[].files``.
         - swarm_restore, swarm_backup_info - return the services that should run after
           a restore in ``servers`` and ``specs.servers``.
-      release_summary: |
-        This release fixes faults that could lose data:
-
-        - With restic 0.14, a storage that refused reads had its repository initialized again, which made every backup
-          in it unreadable.
-        - A restore in place from a damaged repository destroyed intact files, and an undo could delete excluded paths.
-        - ``latest`` passed over a copy that had shrunk, and so restored old data.
-        - A task could start on an empty volume during a restore or a hold, or after it had exited with status 0.
-
-        Each backup now also says which services would return after the loss of all hosts, and stores the local images
-        and configuration files that they need. ``docs/start/upgrading.md`` lists the corrections that can change the
-        result of a run.
+      release_summary: "This release fixes faults that could lose data:\n\n- With\
+        \ restic 0.14, a storage that refused reads had its repository initialized\
+        \ again, which made every backup\n  in it unreadable.\n- A restore in place\
+        \ from a damaged repository destroyed intact files, and an undo could delete\
+        \ excluded paths.\n- ``latest`` passed over a copy that had shrunk, and so\
+        \ restored old data.\n- A task could start on an empty volume during a restore\
+        \ or a hold, or after it had exited with status 0.\n\nEach backup now also\
+        \ says which services would return after the loss of all hosts, and stores\
+        \ the local images\nand configuration files that they need. ``docs/start/upgrading.md``\
+        \ lists the corrections that can change the\nresult of a run.\n"
     fragments:
       - engine-changes.yml
       - engine-service.yml
@@ -1063,3 +1061,434 @@ releases:
         name: swarm_restart_tasks
         namespace: ''
     release_date: '2027-01-01'
+  1.4.0:
+    changes:
+      breaking_changes:
+        - backup, backup_data, rotate_unlock_key - a repository, destination or escrow
+          inside the installed collection is refused. Move those files before you
+          upgrade, and replace ``playbook_dir`` or ``role_path`` in their path.
+        - backup_data - ``backup_data_give_up`` leaves the kept copies. Free their
+          space with ``remove_points``.
+        - roles - a confirmed run refuses an inherited ``ignore_errors``. Use a block
+          with ``rescue``.
+      bugfixes:
+        - All playbooks - ``ansible_host`` may use ``hostvars``. An address that cannot
+          be rendered stops only the playbooks that join hosts.
+        - All playbooks - warn of settings in ``group_vars`` or ``host_vars`` that
+          Ansible does not give to the playbook. The trial of a schedule refuses them.
+        - If restic is killed, for example for lack of memory, the error says so and
+          has a remedy. It only named the exit status -9.
+        - The example alert ``SwarmStandsNoLoss`` no longer fires for a single manager.
+        - The guide for a single server sets up autolock, and lists all files that
+          a recovery needs.
+        - The manual's command for a mirror no longer mixes a new repository into
+          it, which made the mirror unreadable.
+        - The manual's commands for erasing a lost manager no longer disable Docker,
+          which left that host down after its next reboot. If you have followed them
+          and joined the host again, run ``systemctl enable docker.socket docker.service``.
+        - all roles - give each swarm of a run its own settings. Plans used those
+          of the first host, which could switch off the autolock of another swarm,
+          skip its off-site archive, or store that unencrypted.
+        - all roles - if the hosts of one swarm disagree on a setting, refuse to change
+          the swarm. Backups and checks warn.
+        - backup - a hot backup avoids a manager that is in maintenance.
+        - backup - an archive of an unchanged swarm no longer replaces one that a
+          rule such as ``keep_daily`` keeps.
+        - backup, backup_data - a heartbeat URL gets success only if a swarm of its
+          hosts was backed up. A manager that is in no swarm is named, and fails the
+          run if its settings show that a whole swarm is missing.
+        - backup, backup_data - report success to a swarm's own monitor if only other
+          swarms of the run have failed.
+        - backup, backup_data, rotate_unlock_key - refuse a path inside the installed
+          collection, which an upgrade deletes.
+        - backup_data - ``backup_data_give_up`` no longer releases kept copies; use
+          ``remove_points``. The remedy for a lost volume deleted those of the service's
+          other volumes.
+        - backup_data - a failed job no longer makes the files of a running, dumped
+          service suspect.
+        - backup_data - an upload no longer fails because the locks of other uploads
+          vanish while restic reads them.
+        - backup_data - check the free space before exporting an optional image whose
+          previous snapshot cannot be reused.
+        - backup_data - do not crash when a volume shrinks after its last point was
+          removed.
+        - backup_data - do not fail when the volume of a declared job is removed.
+          The failure also made the copy of an application with the same volume name
+          suspect.
+        - backup_data - do not list ``/etc/passwd``, ``/etc/group`` and ``/etc/hostname``
+          as dependencies.
+        - backup_data - do not warn of a recovery sheet that was stored on R2, or
+          without ``s3:GetObjectVersion``.
+        - backup_data - give an optional copy to small mounted files in system directories
+          such as ``/etc/ssl/certs`` and ``/usr/local/bin``.
+        - backup_data - keep a kept copy to the end of its printed day in every repository.
+          A later loss, a new main repository, a lower ``backup_data_kept_copy_days``
+          or the removal of the newest point could delete it earlier.
+        - backup_data - keep the newest copy that has passed its check command, and
+          keep it for 90 days after a later copy has failed. Retention could leave
+          only corrupt copies of a database.
+        - backup_data - refuse to store a point under the ID of another backup that
+          began in the same second.
+        - backup_data - remove a point that ``swarm_prune_all_series`` has spared
+          for a kept copy when that copy expires.
+        - backup_data - report a gap for a registry whose images are in no named volume,
+          unless it is a pull-through cache.
+        - backup_data - report a gap if an image is only in a registry of the swarm
+          that has no volume for it, or if a database is in an anonymous volume above
+          its selected mount. Both were forecast to return.
+        - backup_data - report no gap for a read-only mount of a directory of mount
+          points, such as ``/mnt``, or of one whose files are all in other copies.
+        - backup_data - save a multi-platform image of the containerd store once for
+          each architecture, not only from the first node.
+        - backup_data - store a recovery point for a swarm without local data. Such
+          a swarm was skipped or refused.
+        - backup_data - store no point if the previous one cannot be read, unless
+          that one is proven to be damaged. The backup forgot lost volumes, and ``latest``
+          then restored their substitutes.
+        - backup_data - the recovery sheet reads a remote main repository before a
+          secondary one, which can be behind.
+        - backup_data - with ``all``, warn of such a volume instead of failing, if
+          nothing mounts it.
+        - backup_data - with a new main repository, compare the swarm with the newest
+          point of the secondary ones. The empty substitute of a lost volume became
+          their ``latest``.
+        - backup_data, health - notice a disk that was mounted over the volume of
+          a running task.
+        - backup_data, restore_data - work on a node whose directory ``volumes`` is
+          a symbolic link. The temporary volumes that earlier backups left there no
+          longer count as data, and the next backup removes them.
+        - backup_data, restore_data, restore - a network share whose server is down
+          no longer blocks the backup and the restore of the node's local data, unless
+          the share is selected.
+        - bootstrap - accept ``0`` as a value of ``swarm_zone``.
+        - bootstrap, restore - refuse a host pattern in place of a group, instead
+          of leaving its hosts out.
+        - bring_back, replay - a rerun no longer succeeds while a recreated service
+          still cannot start.
+        - bring_nodes_back, move_manager, recover_quorum, restore - warn of a worker
+          that does not answer and stays down.
+        - database recipes - raise the soft limit of open files. On Engine 29, the
+          MariaDB recipe failed from about 1,000 tables.
+        - drain_managers - warn if a manager has the data of a service that is scaled
+          to 0.
+        - drain_managers, maintain, remove_node, swarm_node - wait for running jobs
+          of swarm-cronjob and those with the label ``quorate.swarm.job``. A drain
+          stopped them, and started a labelled job again despite its restart condition.
+        - drain_managers, remove_node, maintain, swarm_node, swarm_maintenance - a
+          global service that would lose its last node counts as stranded.
+        - health - ``health_remedy=replace`` keeps a lost manager that has the current
+          data of a service, unless ``swarm_allow_empty_volumes`` is set.
+        - health - ``tasks_keep_crashing`` counts tasks that exit with status 0 after
+          a failed health check.
+        - health - a disk that is too full for a module to start is the error ``disk_space``.
+          The run used to succeed.
+        - health - a global service whose last node is down is the error ``service_below_replicas``.
+          ``health`` and ``remove_node`` name its data on that node.
+        - health - do not report a dead overlay link as a blocked port, and name ``repair``
+          for a huge ``tasks.db``.
+        - health - notice two swarms also if each still lists all nodes.
+        - health - print no confirmed command that joins a host to a swarm that does
+          not list it.
+        - health - print the repair without its confirmation whenever it may lose
+          changes.
+        - health - render a ``health_reboot_command`` in play or role variables for
+          the lost host. With ``inventory_hostname`` in it, the first host of the
+          play was power-cycled.
+        - health, rejoin_manager, restore - say that a host is in a swarm of its own,
+          as after ``docker swarm init``, and how it leaves.
+        - maintain - a rerun completes a failed package upgrade. An unreachable apt
+          mirror is a warning.
+        - maintain - custom tasks may register ``health_result`` and ``backup_result``,
+          but may not end the play.
+        - maintain - do not put all nodes of a service into one round of workers.
+        - maintain - do not restart an outdated engine after the quorum check or the
+          drain of its node has failed.
+        - maintain - do not upgrade an engine if the host that should test-restore
+          the archive has dropped out.
+        - maintain - do not wait for a service that was crashing before, and refuse
+          a paused node whose tasks cannot move.
+        - maintain - fail if an unreachable worker was skipped because its inventory
+          name matches no node.
+        - maintain - keep a node drained if a data disk does not return after its
+          reboot.
+        - maintain - no longer report a node as in service if no manager could be
+          asked.
+        - maintain - run a task file again if its content has changed, and print why
+          a node is not due.
+        - maintain - skip a swarm and fail unless this run has made a good backup
+          of it. After a backup that was refused before its report, the nodes were
+          maintained and the run succeeded.
+        - maintain - use each host's own ``maintain_reboot``, ``maintain_tasks`` and
+          package settings.
+        - maintain, drain_managers - fail if a swarm was left out because none of
+          its managers could be used.
+        - move_data - refuse a bind mount with the files by which Ansible logs in.
+        - move_manager - fail if a manager that may need a move does not answer, instead
+          of reporting nothing to do.
+        - move_manager - with several swarms, join a manager that has left only to
+          the swarm that it was in.
+        - move_manager, repair - hold the tasks with local data as soon as a lost
+          quorum returns.
+        - rebalance - refuse the method ``scale`` for a service with a volume for
+          each slot, which got an empty volume.
+        - recover_quorum - check mode no longer announces a new cluster if stopped
+          managers can be started.
+        - recover_quorum - hold the tasks with local data if starting or unlocking
+          managers brings the quorum back. They could start on empty volumes.
+        - recover_quorum - refuse to force a new cluster while the other running managers
+          could form a second swarm.
+        - recover_quorum - start stopped managers also while the survivor's engine
+          hangs, as it does soon after the loss of the quorum. The run could leave
+          them stopped, and force a new cluster without need.
+        - recover_quorum - warn if an unusable manager has a newer raft log, and do
+          not fail in check mode on locked managers.
+        - recover_quorum, restore - keep the labels, availability and pinned services
+          of a lost manager for its later join.
+        - remove_node - refuse a host outside ``--limit`` whose node is unknown, instead
+          of reporting it as gone.
+        - remove_node - refuse a host that matches no node but may be a lost manager.
+          The run succeeded, and left that manager in the quorum. For other names
+          without a match, warn of the nodes that are down.
+        - remove_node, rejoin_manager - a manager no longer leaves its swarm if the
+          connection broke during its demotion.
+        - remove_points - warn if a record of damage or verifications cannot be read,
+          because it may hide a last good copy.
+        - renew_trust - a rerun makes the copies of the new archive that the first
+          run could not.
+        - renew_trust - the verification fails with the cause if no host of a swarm
+          answers after the renewal.
+        - renew_trust - warn that the existing recovery points contain the old keys.
+        - repair - delete an oversized ``tasks.db`` of a running engine, which no
+          longer needs room for a copy.
+        - repair - name a corrupt database of the volumes or the builder, and change
+          nothing. The run used to take an intact worker out of its swarm.
+        - repair - name the uncut copy of a log, and fail if the host of a node has
+          no swarm state.
+        - repair - refuse if a host becomes unreachable during its diagnosis. The
+          swarm could be rebuilt from a less complete raft store.
+        - replay - keep the labels and availability of nodes once services run.
+        - replay - refuse to create a secret, config or network that ``replay_except``
+          names.
+        - report - label the quorum diagram, and hide empty columns in the HTML page.
+        - restic repositories - a value like ``ANSIBLE_ASK_PASS=no`` no longer hides
+          a missing repository or a lost pack.
+        - restic repositories - if opening one times out, quote the error that restic
+          retried, such as a missing bucket.
+        - restore - an empty directory on mounted network storage no longer keeps
+          a service parked.
+        - restore - an unrelated swarm of one node in the inventory no longer fails
+          a restore that has brought all nodes back.
+        - restore - do not replace late data if the connection broke while its services
+          were being stopped.
+        - restore - explain that provisioning has joined the hosts into a new swarm.
+        - restore - fail if a working service stays parked because its network storage
+          is missing.
+        - restore - name the rotation of the unlock key in the plan, also in check
+          mode.
+        - restore - no longer advise a rerun with ``restore_replace_state``, which
+          discards the changes since the restore.
+        - restore - only warn of a service that was already in a crash loop, also
+          if its task ran at the moment of the backup.
+        - restore - refuse ``swarm_archive=latest`` if the host has founded a new
+          swarm, and an earlier one has archives too.
+        - restore - refuse a point from before the archived manager's last promotion,
+          from which no engine can start.
+        - restore - refuse an archive on the host of another manager if that would
+          lose their labels or availability.
+        - restore - refuse the recovery point ``latest`` if a reinstalled single server
+          has backed up a new swarm to the repository of its lost one. The run restored
+          nothing and succeeded. Choose with ``swarm_archive_cluster_id``.
+        - restore - restore the data of a registry inside the swarm before the services
+          that pull from it start.
+        - restore - the confirming command fixes a relative ``restore_at`` at the
+          planned log entry.
+        - restore - warn if provisioned files equal their backup, but have another
+          owner.
+        - restore, recover_quorum - a parked service that is on no network keeps its
+          published ports in host mode. Its task used to start without them.
+        - restore, recover_quorum, bring_nodes_back - fail if a worker's host is in
+          another swarm, and join a host that is in both groups as a manager.
+        - restore, recover_quorum, bring_nodes_back - the managers of an unrelated
+          swarm no longer fail the report, and are not told to leave their swarm.
+        - restore, renew_trust, rotate_unlock_key - end with a warning to save ``swarm_escrow_file``
+          again if the unlock key has changed.
+        - restore, replay - any file at a destination, such as a ``.gitkeep`` or a
+          freshly initialized database, counted as surviving data, so the backup was
+          not restored and the run succeeded. Content now stays only if it provably
+          continues the backup. Otherwise the run fails until you choose with ``swarm_data_take_backup``
+          or ``swarm_data_keep_content``.
+        - restore, replay - fail if a task reads a restored bind mount on a host that
+          did not get the data.
+        - restore, replay - refuse to start a service on an empty network directory
+          that had files at the backup.
+        - restore, replay - the copy of a read-only bind mount adds the files that
+          an existing directory lacks.
+        - restore, replay - the data of a later point that has just been restored
+          no longer counts as surviving data.
+        - restore, replay - warn if a host has another image under the tag of a saved
+          one.
+        - restore, replay, restore_data - print an option beside each kept copy. The
+          one command took the newest, which could be from after the loss.
+        - restore, replay, restore_data - recreate the symbolic links on the way to
+          a mount. Services behind a link stayed down, or got separate directories.
+        - restore, replay, restore_data, restore_files - warn of an untested copy
+          of data whose verification has failed.
+        - restore, replay, restore_data, restore_files, verify_backup - do not load
+          an image that was saved for another architecture. A host loads the one for
+          its own architecture, or pulls the same digest. A restore of an older recovery
+          point tries the pull first.
+        - restore, restore_data - do not report reordered mounts, or new IDs of secrets
+          and configs, as changes of a service.
+        - restore, restore_data - do not start an exited service that only resembles
+          a server. A finished init job could overwrite the restored data.
+        - restore_data - a resumed restore downloads data again that was deleted meanwhile.
+        - restore_data - after a failed start and an update of the service, a rerun
+          reported success without restoring the data again. It now starts over. Any
+          other rerun names the data that it leaves in place.
+        - restore_data - also stop a service that binds the directory of a restored
+          volume, instead of refusing the restore.
+        - restore_data - name the data of a requested service that is not restored,
+          the services that are rolled back although they were not requested, and
+          the command that recreates a removed service.
+        - restore_data - offer ``restore_data_nodes`` if services that share a volume
+          have moved to different nodes.
+        - restore_data - refuse ``latest`` if the repository has only the substitute
+          of a lost volume.
+        - restore_data - restore a volume whose directory was deleted while the engine
+          still lists it.
+        - restore_data - restoring the home directory of Ansible's user leaves its
+          authorized keys and ``.ansible`` in place.
+        - restore_data - the printed undo command leaves out the nodes on which nothing
+          was overwritten.
+        - restore_data - the volume of a renamed or recreated service could be restored
+          on a node without its task. The run now refuses, and prints the command
+          that chooses the node.
+        - roles - a confirmed run refuses an inherited ``ignore_errors``, with which
+          it went on after a failed safety check.
+        - roles - ignore, with a warning, a wrapper role's default that is invalid
+          for the option of the same name. A warning also names the wrapper whose
+          default applies.
+        - roles - loops and internal variables no longer hide ``item`` or another
+          variable that a setting refers to. In a loop over ``include_role``, a copy
+          went to another directory than the report named.
+        - rotate_unlock_key, renew_trust, restore, swarm_unlock_key - write the escrow
+          before making a new unlock key, and refuse if that fails. With a read-only
+          store, or a first run without a vault secret, only the swarm had the new
+          key.
+        - schedule - refuse to replace the schedule of another inventory, and warn
+          if the playbook or the limit changes.
+        - schedule - warn of a time that the method ignores, of replaced arguments,
+          and of a missing escrow file.
+        - swarm_backup - check the unlock key again before the stop. A rotation during
+          a cold backup left the manager locked.
+        - swarm_unlock - refuse a manager whose raft log is damaged in the middle.
+          The engine dropped all later changes.
+        - swarm_unlock_key - fail before any change if the configured escrow is unusable.
+        - unlock - fail if no manager of one of several swarms answers.
+        - unlock, restore, recover_quorum and other recoveries - try ``swarm_unlock_keys``
+          if the escrow cannot be read.
+        - verify_backup - record a corrupt pack that a test restore meets. Later backups
+          reused it, and succeeded.
+        - verify_backup - record a failed restore or check command in every repository
+          that has the copy.
+      known_issues:
+        - Docker keeps a manager's raft key when the unlock key is rotated, so an
+          old archive and its key also decrypt later archives of that manager. The
+          runbook of ``renew_trust`` says how to replace the raft keys.
+        - maintain - a second run cannot tell an active run from a killed one, and
+          takes over its node. Run one at a time.
+      minor_changes:
+        - The AWX example sets ``RESTIC_CACHE_DIR``, and describes how to keep that
+          cache between jobs.
+        - backup_data - also keep the copy from before a failed task, the last dump
+          before a copy of the files, and the copy from before a second writer begins
+          to fail. Warn of each loss that follows 14 days without one.
+        - backup_data - name the label ``quorate.swarm.job`` when an undeclared job
+          has left or lost its volume.
+        - backup_data - reuse the snapshot of every unchanged image, including those
+          below 64 MiB.
+        - backup_data - the readiness lists engine labels, generic resources, plugins,
+          node-local networks and volumes that were defined by hand as dependencies.
+        - backup_data - warn of a running service whose copies have no file. ``empty_backup:SERVICE``
+          in ``swarm_accepted_findings`` accepts that, and it fails no run.
+        - health - add the warnings ``node_removed``, ``service_without_node``, ``services_unchecked``
+          and ``worker_not_asked``.
+        - health - list the kept copies as the information ``data_copy_kept``.
+        - health and the application check - the warning ``host_port_missing`` names
+          a container that lacks a port which its service publishes in host mode,
+          as after a restore with an earlier release. It fails a run that has lost
+          the port, or that was meant to restore the service.
+        - restore - a rerun says ``already restored`` if the host's state comes from
+          the same archive. The host records that in ``quorate-swarm-origin.json``,
+          and ``swarm_info`` returns it as ``state_directory.origin``.
+        - restore - the plan names a replacement host of another architecture.
+        - restore - the plan names the node-local networks, volume definitions and
+          network mounts that a new host lacks.
+        - restore, replay - create the directory of a writable disposable bind mount,
+          which is no longer a gap in the readiness.
+        - restore, replay, restore_data - warn if data was on a separate file system
+          that the host has not mounted.
+        - restore, restore_data, move_data, backup_data - record for which replicas
+          a volume was chosen, so that ``health`` notices a replica on the volume
+          of another without a task history.
+        - restore_data - warn if the image, container spec or secrets of a service
+          have changed since its data was copied.
+        - roles - warn of a repository password that is not a string, of a destination's
+          key inside ``environment``, and of every unknown ``swarm_data_*`` variable.
+        - swarm_archive_fetch - the entry ``*`` in ``cluster_ids`` allows any swarm
+          if none of the listed ones has an archive.
+        - swarm_data_restore - download up to four small volumes or bind mounts at
+          a time.
+      release_summary: "This release fixes faults that could lose data:\n\n- Any file\
+        \ on a new host, even a ``.gitkeep``, cancelled the restore of that volume\
+        \ or directory, and the run\n  succeeded.\n- In a run over several swarms,\
+        \ all got the settings of the first, and one without local data got no recovery\
+        \ point.\n- Retention could delete a kept copy before its printed date, and\
+        \ the last copy that had passed its check.\n- A backup that could not read\
+        \ the previous point forgot lost volumes, so that ``latest`` restored their\
+        \ substitutes.\n- A restore could start a finished init job, which overwrote\
+        \ the restored data.\n- ``maintain`` went on after a refused backup, and ``swarm_unlock_key``\
+        \ changed the key with an unusable escrow.\n- Backups and keys with ``playbook_dir``\
+        \ in their path were stored inside the installed collection.\n  **Move them\
+        \ before you upgrade.**\n- ``recover_quorum`` could split a partitioned swarm\
+        \ in two, and ``unlock`` let the engine cut a damaged raft log.\n\n``docs/start/upgrading.md``\
+        \ says what to check, and lists the corrections that can change the result\
+        \ of a run.\n"
+    fragments:
+      - breaking.yml
+      - checked-copies.yml
+      - crash-loop-in-archive.yml
+      - damaged-logs.yml
+      - disks-and-reboots.yml
+      - drains-and-removals.yml
+      - earlier-swarms.yml
+      - escrow-and-old-keys.yml
+      - failed-preconditions.yml
+      - health-unseen-outages.yml
+      - host_paths.yml
+      - images.yml
+      - kept-copies.yml
+      - killed_restic.yml
+      - lost-controller.yml
+      - many-volumes.yml
+      - network-storage.yml
+      - new-swarms-and-keys.yml
+      - own-projects.yml
+      - own_variables.yml
+      - partitions-and-reruns.yml
+      - proof-before-acting.yml
+      - readiness_dependencies.yml
+      - rented-storage.yml
+      - repeated-replays.yml
+      - restore-data-requests.yml
+      - restored-tasks.yml
+      - returning-managers.yml
+      - runbook-steps.yml
+      - settings-per-swarm.yml
+      - shared-inventories.yml
+      - stalled_shares.yml
+      - stateless_swarms_and_global_services.yml
+      - summary.yml
+      - survival.yml
+      - volume-directories.yml
+    release_date: '2027-01-03'

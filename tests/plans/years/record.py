@@ -87,6 +87,13 @@ class Trail:
         is_empty = not (self.last.upload.size and self.previous.upload.size)
         return self.last.state in (*_CRASHED, State.EXITED) or is_empty
 
+    def renew(self, today):
+        """Let the days start again for the copies that may still be kept."""
+        for loss in self.losses:
+            loss.renewed = today
+        for days in (self.checked, self.replaced):
+            days.update({point: today for point, day in days.items() if today - day <= KEPT_DAYS})
+
     def fallbacks(self, today):
         """The points that may stay for checked or replaced copies: their own, or else that of the usable copy before."""
         newest = max(self.checked, default="")
@@ -151,8 +158,7 @@ class Record:
             if data.source in substituted:
                 trail.replaced[trail.previous.point] = self._site.day
             if trail.previous.state in (*_CRASHED, State.EXITED):
-                for loss in trail.losses:
-                    loss.renewed = self._site.day
+                trail.renew(self._site.day)
 
     def _current_groups(self):
         for data, service in self._selected.items():
@@ -183,8 +189,7 @@ class Record:
         may_be_failing = saved.state in (State.CRASHED, State.EXITED) and saved.state is not was
         lacks_dump = before.upload.is_dump and not saved.upload.is_dump
         if saved.upload.is_dump and not before.upload.is_dump:
-            for loss in trail.losses:
-                loss.renewed = self._site.day
+            trail.renew(self._site.day)
         if not (starts_failing or has_shrunk or may_be_failing or lacks_dump):
             return
         recent = [loss for loss in trail.losses if self._site.day - loss.noticed < SHARED_DAYS]

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import datetime
+
 import pytest
 from years.repositories import MAIN, SECONDARY, TwoRepositories
 from years.shortcuts import quick_backups
@@ -135,6 +137,22 @@ def test_removing_the_service_leaves_the_copies_from_before_the_failure(story):
     story.shop.services.remove(story.shop.database)
     story.pass_nights(5)
     assert story.sound_places() == {MAIN, SECONDARY}
+
+
+def test_a_failed_copy_does_not_stand_in_for_an_expired_checked_one(story):
+    story.backups.rules[MAIN] = {"keep_last": 3, "keep_monthly": 12}
+    story.pass_nights(1)
+    while (story.backups.now + datetime.timedelta(days=1)).day != 1:
+        story.pass_nights(1)
+    end_of_month = story.point.id
+    story.verify("failed")
+    story.pass_nights(1)
+    story.verify("checked")
+    story.pass_nights(100)
+    story.verify("failed")
+    story.pass_nights(1)
+    kept = [copy.point for baseline in story.point.review.data.values() for copy in baseline.kept]
+    assert end_of_month in story.points(MAIN) and kept and end_of_month not in kept
 
 
 def test_passing_verifications_cost_one_point(story):

@@ -279,15 +279,20 @@ def _with_stored_kept_copies(catalog: Catalog, listing: RepositoryListing, point
         by_point = {kept.point: kept for kept in baseline.kept}
         for kept in baseline.kept:
             is_wanting = kept.is_removed and kept.since == point.id
-            if is_wanting and (earlier := _copy_before(catalog, listing, lineage, kept)):
+            if is_wanting and (earlier := _copy_before(catalog, listing, lineage, kept, baseline.failed)):
                 by_point.setdefault(earlier.point, earlier)
                 baselines[lineage] = dataclasses.replace(baseline, kept=[by_point[key] for key in sorted(by_point)])
     return dataclasses.replace(point, review=dataclasses.replace(review, data=baselines))
 
 
-def _copy_before(catalog: Catalog, listing: RepositoryListing, lineage: str, removed: KeptCopy) -> KeptCopy | None:
-    """The newest good copy that is older than a removed one, with the same reason and date."""
-    older = (listed for listed in listing.points if listed.id < removed.point)
+def _copy_before(
+    catalog: Catalog, listing: RepositoryListing, lineage: str, removed: KeptCopy, failed: t.Container[str]
+) -> KeptCopy | None:
+    """The newest good copy that is older than a removed one, with the same reason and date.
+
+    `failed` has the points whose copy has failed verification.
+    """
+    older = (listed for listed in listing.points if listed.id < removed.point and listed.id not in failed)
     for listed, contents in SoundPoints(catalog, listing, older, Judgement()).contents.items():
         if lineage in contents and SUSPECT + lineage not in contents:
             size = next(copy.size for copy in catalog.read(listed).copies if copy.lineage == lineage)

@@ -75,8 +75,9 @@ class PreparationPlan(Plan):
     interface: str  #: for that address; empty to detect it
     prefix: int  #: likewise; 0 to detect it
     seconds: int  #: how long to wait for the quorum
-    holds_tasks: bool = False  #: whether those addresses bring a lost quorum back
-    release_through: str = ""  #: the manager that releases those holds, or those of an earlier run
+    #: The managers that wait for a lost quorum, to hold the tasks. All do, because a renumbered one answers late.
+    hold_tasks: list[str]
+    release_through: str  #: the manager that releases those holds, or those of an earlier run; empty without any
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -206,9 +207,11 @@ def prepare(play: Play) -> PreparationPlan:
     host = play.required("moving", CurrentMove).host
     step = next_step(play, host)
     interface, prefix = parse_interface(play.shared.swarm_interface)
-    holds_tasks = bool(step.lend) and not step.through
+    infos = play.latest("swarm_managers_group")
+    managers = [name for name, info in infos.items() if info.cluster_id == step.cluster_id]
+    hold_tasks = [name for name in managers if infos[name].state == "quorum_lost"] if not step.through else []
     manager = step.through or host
-    has_holds = holds_tasks or has_outage_holds(play.latest("swarm_managers_group")[manager])
+    has_holds = hold_tasks or has_outage_holds(infos[manager])
     return PreparationPlan(
         lines=[f"Will add the old raft address to {', '.join(step.lend)} temporarily"] if step.lend else [],
         old=step.old,
@@ -216,7 +219,7 @@ def prepare(play: Play) -> PreparationPlan:
         interface=interface,
         prefix=prefix,
         seconds=_QUORUM_TIMEOUT if step.lend else _SETTLE_TIMEOUT,
-        holds_tasks=holds_tasks,
+        hold_tasks=hold_tasks,
         release_through=manager if has_holds else "",
     )
 

@@ -40,11 +40,9 @@
   quorate.swarm.swarm_hold:
     after_outage: true
     wait_timeout: "{{ __swarm_prepare.seconds }}"
-  delegate_to: "{{ __swarm_moved_host }}"
-  run_once: true
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles a missing quorum, and the last check a moved task
-  when: __swarm_prepare.holds_tasks
+  when: inventory_hostname in __swarm_prepare.hold_tasks
 
 - name: Release those tasks once they run
   quorate.swarm.swarm_hold:

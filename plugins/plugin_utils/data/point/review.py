@@ -60,7 +60,12 @@ def _without_new_copy(baseline: CopyBaseline, now: str, *, is_replaced: bool) ->
         return _with_kept(baseline, new, now, is_last_good=True)
     if not last or last.writers is WriterState.WELL:
         return baseline
-    return _with_renewed(baseline, [copy for copy in baseline.kept if copy.writers is WriterState.WELL][-1:], now)
+    return _with_renewed(baseline, _newest_without_crash(baseline.kept), now)
+
+
+def _newest_without_crash(copies: list[KeptCopy]) -> list[KeptCopy]:
+    """Return a list with the newest of the copies that follow no crash, or an empty one."""
+    return [copy for copy in copies if copy.writers is WriterState.WELL][-1:]
 
 
 def _with_renewed(baseline: CopyBaseline, renewed: list[KeptCopy], now: str) -> CopyBaseline:
@@ -77,9 +82,8 @@ def _compared(baseline: CopyBaseline, copy: Copy, now: str) -> CopyBaseline:
     size = CopySize(now, copy.size, copy.allocated, dump_format, copy.excludes, copy.files, writers)
     previous = baseline.good
     if previous and dump_format and not previous.dump_format:  # scaling to 0 may have hidden a crash
-        sound = [kept for kept in baseline.kept if kept.writers is WriterState.WELL]
         dumps = [kept for kept in baseline.kept if kept.reason == _NOT_DUMPED]
-        baseline = _with_renewed(baseline, [*sound[-1:], *dumps[-1:]], now)
+        baseline = _with_renewed(baseline, [*_newest_without_crash(baseline.kept), *dumps[-1:]], now)
     if previous and previous.size:
         loss = FAILING if _begins_to_fail(baseline, copy) else loss_between(previous, size)
         if reason := loss or _precaution(baseline, copy):
@@ -127,23 +131,23 @@ def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_good:
     # The new one may be broken already.
     renewed = [copy for copy in usable if new.writers.is_worse_than(copy.writers)][-1:]
     if new.writers is not WriterState.WELL:
-        renewed += [copy for copy in usable if copy.writers is WriterState.WELL][-1:]
+        renewed += _newest_without_crash(usable)
         # A secondary repository may still have one that was removed from the main one.
-        renewed += [copy for copy in baseline.kept if copy.writers is WriterState.WELL][-1:]
+        renewed += _newest_without_crash(baseline.kept)
     if new.point in kept:  # such as the last dump of a database that has started afresh
         same = kept[new.point]
         if same.is_precaution and not new.is_precaution:  # it is announced like a new one
             same = dataclasses.replace(same, reason=new.reason, since="", is_precaution=False)
+        kept[new.point] = same
         renewed.append(same)
     elif usable and not is_last_good and _can_stand_for(usable[-1], new, now):
         renewed.append(usable[-1])
     else:
         kept[new.point] = new
-    kept.update((copy.point, dataclasses.replace(copy, renewed=now)) for copy in renewed)
     if not new.is_precaution:
         is_routine = baseline.losses and days_between(baseline.last_loss or now, now) < _ROUTINE_DAYS
         baseline = dataclasses.replace(baseline, last_loss=now, warned=baseline.warned if is_routine else now)
-    return dataclasses.replace(baseline, kept=list(kept.values()))
+    return _with_renewed(dataclasses.replace(baseline, kept=list(kept.values())), renewed, now)
 
 
 def _can_stand_for(last: KeptCopy, new: KeptCopy, now: str) -> bool:

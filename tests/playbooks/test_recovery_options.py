@@ -68,6 +68,19 @@ def test_hosts_outside_the_play_take_part(site, role, play):
     assert run.status == 0 and case.done(), run.output
 
 
+@pytest.mark.parametrize("play_host", ["m2", "w1"])
+def test_tasks_are_held_when_a_play_of_one_host_brings_the_quorum_back(site, play_host):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    for number, name in enumerate(("m1", "m2", "m3"), 11):
+        site.world.hosts[name]["address"] = f"10.0.1.{number}"
+    playbook = own_playbook(site, "move_manager", hosts=play_host)
+    run = site.play(playbook, move_manager_hosts=["m1"], move_manager_confirmed=True)
+    assert run.status == 0, run.output
+    calls = map(json.loads, (site.world.folder / "calls").read_text().splitlines())
+    holds = [options for host, module, options in calls if module == "swarm_hold" and options["after_outage"]]
+    assert [options["state"] for options in holds] == ["present", "absent"]
+
+
 def test_two_managers_named_on_the_command_line_move(site):
     case = CASES["move_manager"](site)
     run = site.play("move_manager", "move_manager_hosts='m1, M3'", move_manager_confirmed=True)

@@ -37,12 +37,22 @@
   run_once: true
 
 - name: Hold the tasks with local data as soon as the quorum returns
-  quorate.swarm.swarm_hold:
+  quorate.swarm.swarm_hold: &hold
     after_outage: true
     wait_timeout: "{{ __swarm_prepare.seconds }}"
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles a missing quorum, and the last check a moved task
   when: inventory_hostname in __swarm_prepare.hold_tasks
+
+- name: Hold them through a manager outside the play
+  quorate.swarm.swarm_hold: *hold
+  delegate_to: "{{ __swarm_moved_host }}"
+  run_once: true
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when:
+    - __swarm_prepare.hold_tasks | length > 0
+    - __swarm_prepare.hold_tasks | intersect(ansible_play_batch) | length == 0
 
 - name: Release those tasks once they run
   quorate.swarm.swarm_hold:

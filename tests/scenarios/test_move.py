@@ -176,14 +176,19 @@ def joined_again(manager: Host, name: str, old_id: str) -> bool:
     )
 
 
-def assert_no_trace(site: Site, address: str, hosts: list[Host]) -> None:
-    """The address is in no node list, no list of managers, no state on disk, and on no interface."""
+def assert_no_trace(site: Site, address: str, hosts: list[Host], *, may_have_joined_there: bool = False) -> None:
+    """The address is in no node list, no list of managers, no state on disk, and on no interface.
+
+    Docker never updates RemoteAddr, the address at which a node joined. It only looks for a route to it.
+    """
     for host in hosts:
         if local(host)["ControlAvailable"]:
             for node in ask(host, "GET", "/nodes"):
                 assert address not in json.dumps([node["Status"], node.get("ManagerStatus")]), (host.name, node)
         assert address not in json.dumps(local(host)), host.name
         files = host.run(f"cat {STATE}/state.json {STATE}/docker-state.json").stdout
+        if may_have_joined_there:
+            files = files.replace(f'"RemoteAddr":"{address}:2377"', "")
         assert f'"{address}:' not in files, (host.name, files)
         assert f" {address}/" not in host.run("ip address").stdout
         assert switch(host) == ""
@@ -204,7 +209,7 @@ def test_swarm_is_the_archived_one(restored: Site) -> None:
     assert leftovers(restored.lab.host("n1")) == []
 
 
-def test_worker_came_back_and_survives_a_restart(restored: Site) -> None:
+def assert_worker_survives_a_restart(restored: Site) -> None:
     worker, first = restored.worker, restored.lab.host("n1")
     assert node_id(worker) == restored.worker_id
     engine_off(worker)
@@ -215,6 +220,10 @@ def test_worker_came_back_and_survives_a_restart(restored: Site) -> None:
         return local(worker)["LocalNodeState"] == "active" and bool(node["Status"]["State"] == "ready")
 
     wait_until(ready, timeout=60, what="the worker after its restart")
+
+
+def test_worker_came_back_and_survives_a_restart(restored: Site) -> None:
+    assert_worker_survives_a_restart(restored)
 
 
 def test_second_run_changes_nothing(restored: Site, playbook: RunPlaybook) -> None:
@@ -267,7 +276,9 @@ def test_renumbered_manager_of_a_healthy_swarm(restored: Site, playbook: RunPlay
     playbook(restored.lab, "move_manager", variables, inventory=inventory)
     wait_until_healthy(first)
     assert managers(first) == set(NEW)
-    assert_no_trace(restored, old, [*restored.hosts, restored.worker])
+    assert_no_trace(restored, old, restored.hosts)
+    assert_no_trace(restored, old, [restored.worker], may_have_joined_there=True)  # the restore chose any manager
+    assert_worker_survives_a_restart(restored)
     assert json.loads(first.docker("node", "inspect", "n3"))[0]["Spec"]["Labels"] == {"zone": "c"}
     assert changes(playbook(restored.lab, "move_manager", variables, inventory=inventory)) == []
 

@@ -44,6 +44,11 @@ def test_a_task_that_has_left_its_volume(lab_factory: LabFactory, playbook: RunP
 
         playbook(lab, "restore_data", site, typed(restore_data="service/db", restore_data_confirmed="true"))
         assert content(m1, "db") == "of db"
+        said = " ".join(playbook(lab, "backup_data", site).readable().split())
+        assert f"Kept {first.id} for volume db of m1 from before a possible loss" in said
+        assert first in repository.points() and repository.points()[-1].is_complete
+
+        playbook(lab, "remove_points", site, typed(remove_points_ids=first.id, remove_points_confirmed="true"))
         playbook(lab, "backup_data", site)
         assert first not in repository.points() and repository.points()[-1].is_complete
 

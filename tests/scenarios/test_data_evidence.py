@@ -166,7 +166,10 @@ def test_a_failed_backup_and_a_failed_verification_are_reported(site):
     assert re.search(
         r'^quorate_swarm_recovery_point_volume\S+source="db-data",method="pause"', site.metrics(), re.MULTILINE
     )
-    assert site.findings().keys() == {"data_verification_failed", "recovery_point_incomplete", "data_not_selected"}
+    found = site.findings()
+    kept = found.pop("data_copy_kept")  # the dump from before the paused copy
+    assert kept["severity"] == "info" and "volume db-data of m1" in kept["what"]
+    assert found.keys() == {"data_verification_failed", "recovery_point_incomplete", "data_not_selected"}
     # The last backup is the copy that a restore would take.
     assert site.row("db-data") == ["TIME (dump)", "✕ TIME (FAILED; point TIME)"]
     # Its service is gone, but an older point has the volume, and the record is cumulative.

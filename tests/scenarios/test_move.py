@@ -179,7 +179,7 @@ def joined_again(manager: Host, name: str, old_id: str) -> bool:
 def assert_no_trace(site: Site, address: str, hosts: list[Host], *, may_have_joined_there: bool = False) -> None:
     """The address is in no node list, no list of managers, no state on disk, and on no interface.
 
-    Docker never updates RemoteAddr, the address at which a node joined. It only looks for a route to it.
+    A node may keep RemoteAddr, the address at which it joined. Its engine looks for a route to it at each start.
     """
     for host in hosts:
         if local(host)["ControlAvailable"]:

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 import simulated_site
-from cases import CASES, KEY, RED, Case, all_up, replay_with_data, restore_with_data
+from cases import CASES, KEY, RED, Case, all_up, renumber_managers, replay_with_data, restore_with_data
 from interpreter import Killed, Run
 from simulated_swarm import NEW
 
@@ -135,11 +135,6 @@ def many_survivors(site: Site) -> Case:
     return Case(lambda: all_up(site, 5, 6), {"recover_quorum_confirmed": True, "swarm_unlock_keys": [KEY]})
 
 
-def renumber(site: Site) -> None:
-    for number, name in enumerate(("m1", "m2", "m3"), 11):
-        site.world.hosts[name]["address"] = f"10.0.1.{number}"
-
-
 def moved(site: Site) -> bool:
     """Whether all managers are up at their new addresses, and no old one is left."""
     addresses = [entry["address"] for entry in site.world.swarms[RED]["nodes"].values() if entry["member"]]
@@ -150,7 +145,7 @@ def moved(site: Site) -> bool:
 def new_addresses(site: Site) -> Case:
     """All managers have other addresses than those that they know."""
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
-    renumber(site)
+    renumber_managers(site)
     return Case(lambda: moved(site), {"move_manager_confirmed": True})
 
 
@@ -160,7 +155,7 @@ def new_site(site: Site) -> Case:
     options = {"restore_host": "m2", "swarm_archive": str(site.add_archive("m2")), "restore_confirmed": True}
     for name in ("m1", "m2", "m3"):
         site.world.lose(name)
-    renumber(site)
+    renumber_managers(site)
     lost = [f"10.0.0.{number}" for number in (11, 12, 13)]
     return Case(lambda: moved(site), {**options, "restore_move_address": True, "restore_lost_managers": lost})
 

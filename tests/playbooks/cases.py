@@ -51,6 +51,11 @@ def two_swarms(site: Site, *, key: str = "") -> None:
     site.world.add_swarm(BLUE, ["b1"])
 
 
+def renumber_managers(site: Site) -> None:
+    for number, name in enumerate(("m1", "m2", "m3"), 11):
+        site.world.hosts[name]["address"] = f"10.0.1.{number}"
+
+
 def archives(site: Site, name: str) -> list[str]:
     return [file.name for file in site.world.root(name).glob("var/backups/quorate-swarm/*")]
 

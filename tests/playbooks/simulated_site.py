@@ -93,6 +93,11 @@ class Site:
         assert not secret, f"{playbook} shows a secret: {shown[: secret.start()][-500:]}"
         return Run(status, said)
 
+    def calls_of(self, module: str) -> list[dict[str, Any]]:
+        """Return the options of each call of a module, in order."""
+        calls = map(json.loads, (self.world.folder / "calls").read_text().splitlines())
+        return [options for dummy, name, options in calls if name == module]
+
     def check_answers(self) -> None:
         """See that the simulated modules have answered as the real ones would."""
         with (self.world.folder / "answers").open("r+") as answers:

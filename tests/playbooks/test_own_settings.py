@@ -19,8 +19,7 @@ def back_up(site, options=None, **keywords):
     site.world.add_swarm(RED, ["m1"])
     effect = effect_of(site, write_play(site, "m1", **keywords), options)
     assert not effect.has_failed, effect.output
-    calls = map(json.loads, (site.world.folder / "calls").read_text().splitlines())
-    kept = [str(arguments["keep"]) for dummy, module, arguments in calls if module == "swarm_backup"]
+    kept = [str(arguments["keep"]) for arguments in site.calls_of("swarm_backup")]
     return kept, " ".join(effect.output.split())
 
 

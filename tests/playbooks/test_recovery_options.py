@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from cases import CASES, KEY, RED, all_up, members
+from cases import CASES, KEY, RED, all_up, members, renumber_managers
 
 pytestmark = pytest.mark.thorough
 
@@ -71,13 +71,11 @@ def test_hosts_outside_the_play_take_part(site, role, play):
 @pytest.mark.parametrize("play_host", ["m2", "w1"])
 def test_tasks_are_held_when_a_play_of_one_host_brings_the_quorum_back(site, play_host):
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
-    for number, name in enumerate(("m1", "m2", "m3"), 11):
-        site.world.hosts[name]["address"] = f"10.0.1.{number}"
+    renumber_managers(site)
     playbook = own_playbook(site, "move_manager", hosts=play_host)
     run = site.play(playbook, move_manager_hosts=["m1"], move_manager_confirmed=True)
     assert run.status == 0, run.output
-    calls = map(json.loads, (site.world.folder / "calls").read_text().splitlines())
-    holds = [options for host, module, options in calls if module == "swarm_hold" and options["after_outage"]]
+    holds = [options for options in site.calls_of("swarm_hold") if options["after_outage"]]
     assert [options["state"] for options in holds] == ["present", "absent"]
 
 

@@ -14,6 +14,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -164,6 +165,22 @@ def test_power_cut_that_loses_what_was_not_synced(lab: Lab) -> None:
         host.start()
         assert host.run("cd /var/lib/docker && ls *synced").stdout.split() == ["synced"]
         wait_for(host, "m1", "reachable")
+
+
+def test_power_cut_while_an_image_is_built(tmp_path: Path) -> None:
+    """The build's mount namespace begins with a copy of every mount, and must not keep the host's disk."""
+    gate = tmp_path / "gate"
+    os.mkfifo(gate)
+    source = f"deb [trusted=yes] file:{tmp_path} ./"
+    arguments = [f"--setup-hook=cat {gate}; false", "trixie", str(tmp_path / "tree"), source]
+    with borrowed_lab(ENGINE, disks=True) as other, ThreadPoolExecutor(1) as pool:
+        other.up(managers=1, workers=0, form_swarm=False)
+        host = other.hosts["m1"]
+        build = pool.submit(image._mmdebstrap, arguments)
+        with gate.open("w"):
+            host.kill(lose_unsynced=True)
+            host.start()
+            assert host.power() == "running" and build.running()
 
 
 def test_stop_and_reboot(lab: Lab) -> None:

@@ -288,6 +288,7 @@ def _mmdebstrap(arguments: Sequence[str]) -> None:
     argv = [
         # the build and its mounts end with this process, whatever ends it
         *("setpriv", "--pdeathsig=KILL", "unshare", "--mount", "--pid", "--fork", "--kill-child"),
+        "--propagation=slave",  # see mounts.share()
         *("mmdebstrap", "--mode=root", "--format=directory", "--skip=check/empty"),
         '--aptopt=Acquire::Languages "none"',
         *(f"--aptopt={line}" for line in sources.download_options()),

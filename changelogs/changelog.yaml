@@ -1157,6 +1157,9 @@ releases:
         - backup_data, restore_data - work on a node whose directory ``volumes`` is
           a symbolic link. The temporary volumes that earlier backups left there no
           longer count as data, and the next backup removes them.
+        - backup_data, restore_data, move_data - no longer fail with ``Could not measure``
+          when an application renames a directory while the size of its volume is
+          measured.
         - backup_data, restore_data, restore - a network share whose server is down
           no longer blocks the backup and the restore of the node's local data, unless
           the share is selected.
@@ -1478,6 +1481,7 @@ releases:
       - partitions-and-reruns.yml
       - proof-before-acting.yml
       - readiness_dependencies.yml
+      - renamed-directories.yml
       - rented-storage.yml
       - repeated-replays.yml
       - restore-data-requests.yml

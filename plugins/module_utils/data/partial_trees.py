@@ -36,10 +36,16 @@ class TreeSize:
 def measure(root: Path, excludes: Excludes) -> TreeSize:
     """Measure a tree without its excluded paths.
 
-    Raises CopyFailed or OSError. Files that vanish meanwhile are not an error.
+    Raises CopyFailed or OSError. Entries that vanish or move meanwhile are not an error.
     """
-    if not excludes or not root.is_dir():
+    if not root.is_dir():
         return TreeSize(trees.allocated_bytes(root))
+    if not excludes:
+        try:
+            return TreeSize(trees.allocated_bytes(root))
+        except CopyFailed as error:  # du is faster, but can give up or crash when a directory is renamed
+            if error.details.get("expired"):
+                raise
     blocks = root.stat().st_blocks
     linked = set()
     has_files = False

@@ -113,7 +113,7 @@ def can_rename(source: Path, other: Path) -> bool:
 
 
 def allocated_bytes(path: Path) -> int:
-    """The disk space of a tree. Files that vanish meanwhile are not an error."""
+    """The disk space of a tree. Files may vanish meanwhile; if directories may move, use partial_trees.measure()."""
     attempted = f"measure {path}"
     printed = b""
     try:
@@ -130,7 +130,7 @@ def entry_sizes(directory: Path) -> t.Iterator[int]:
     """The bytes of each entry of a tree, lazily; 0 for all but regular files. Raises OSError."""
     pending = [str(directory)]
     while pending:
-        with contextlib.suppress(FileNotFoundError), os.scandir(pending.pop()) as entries:
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError), os.scandir(pending.pop()) as entries:
             for entry in entries:
                 if entry.is_dir(follow_symlinks=False):
                     pending.append(entry.path)

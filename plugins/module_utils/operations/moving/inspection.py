@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from ...data import network, trees
+from ...data import network, partial_trees, trees
 from ...data.docker_command import DockerCommand
 from ...data.image_store import pull_problem
 from ...data.locations import Volumes, name_of, service_of
@@ -21,6 +21,7 @@ from ...errors import Refused
 from ...host import mounts as mount_table
 from ...host.disk import room
 from ...module import Host
+from ...parsing.excludes import NOTHING
 from ...results.data_move import DataMoveResult, InspectedData
 from ...transfer.rsync import require_rsync
 from ..data.restore_checks import require_movable, users_of, volumes_here
@@ -66,7 +67,7 @@ def _inspected(volumes: Volumes, private: PrivatePlaces, given: Json, *, is_sour
         mount=trees.mount_point_of(path),
         exists=path.exists(),
         has_content=staging.has_content,
-        size=trees.allocated_bytes(measured) if measured.exists() else 0,
+        size=partial_trees.measure(measured, NOTHING).allocated if measured.exists() else 0,
         disk=disk.stat().st_dev,
         room=room(disk),
         options=dict(staging.location.options),

@@ -19,6 +19,7 @@ from failing.preconditions import IRREVERSIBLE, Preconditions
 from failing.requests import REPORTING, REQUESTS
 from failing.run import CallRecord, FailingRun
 from interpreter import COLLECTION
+from simulated_swarm import World
 from test_plans import Site
 
 # The only other threads are those of pytest-xdist, whose locks a child does not use.
@@ -116,6 +117,21 @@ def test_a_move_of_managers_leaves_no_task_held(kind: str, way: str, runs: int, 
         run = move(lambda call: "")
     assert not run.failures and case.done()
     assert "held_after_outage" not in site.world.swarms[RED]
+
+
+@pytest.mark.parametrize("state", ["quorum_lost", "unsettled", "pending"])
+def test_a_move_holds_the_tasks_however_the_engines_show_the_outage(state: str, tmp_path: Path, monkeypatch) -> None:
+    """Without a leader, an engine says so, or does not answer in time, or is still starting its node."""
+    site = Site(tmp_path, None)  # type: ignore[arg-type]
+    case = REQUESTS["move_manager-new_addresses"](site)
+    state_of = World.state
+    monkeypatch.setattr(World, "state", lambda world, name: state_of(world, name).replace("quorum_lost", state))
+
+    run = FailingRun(site.world, "move_manager", case.options, lambda call: "", lambda call, failed: None)
+
+    assert not run.failures and case.done()
+    holders = {call.host for call in run.calls if call.kind == "swarm_hold after_outage"}
+    assert holders == {"m1", "m2", "m3"}
 
 
 @pytest.mark.thorough

@@ -209,7 +209,7 @@ def prepare(play: Play) -> PreparationPlan:
     interface, prefix = parse_interface(play.shared.swarm_interface)
     infos = play.latest("swarm_managers_group")
     managers = [name for name, info in infos.items() if info.cluster_id == step.cluster_id]
-    hold_tasks = [name for name in managers if infos[name].state == "quorum_lost"] if not step.through else []
+    hold_tasks = [] if step.through else [name for name in managers if infos[name].state in swarms.LEADERLESS]
     manager = step.through or host
     has_holds = hold_tasks or has_outage_holds(infos[manager])
     return PreparationPlan(

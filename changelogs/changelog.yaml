@@ -1154,6 +1154,9 @@ releases:
           their ``latest``.
         - backup_data, health - notice a disk that was mounted over the volume of
           a running task.
+        - backup_data, restore_data - the search for node keys, raft archives and
+          repository passwords in a volume no longer ends early when an application
+          renames a directory.
         - backup_data, restore_data - work on a node whose directory ``volumes`` is
           a symbolic link. The temporary volumes that earlier backups left there no
           longer count as data, and the next backup removes them.
@@ -1488,6 +1491,7 @@ releases:
       - restored-tasks.yml
       - returning-managers.yml
       - runbook-steps.yml
+      - secrets-in-busy-trees.yml
       - settings-per-swarm.yml
       - shared-inventories.yml
       - stalled_shares.yml
@@ -1495,4 +1499,4 @@ releases:
       - summary.yml
       - survival.yml
       - volume-directories.yml
-    release_date: '2027-01-03'
+    release_date: '2027-01-04'

@@ -12,7 +12,9 @@ import functools
 import glob
 import os
 import stat
+import time
 import typing as t
+from fnmatch import fnmatch
 from pathlib import Path
 
 from ..archive.manifest import cluster_of_name
@@ -27,6 +29,8 @@ _ARCHIVES = "raft archives or keys"
 #: Our entries beside the state directory: the kept key and the records, and the folders with copied or staged states.
 _OWN_ENTRIES = ("quorate-swarm-*", ".quorate-swarm-*")
 _NODE_KEY = Path(NODE_KEY).name
+_ARCHIVE_NAMES = "swarm_*Z.tar.gz"
+_REPOSITORY_CONFIG = "*/points/config"
 
 _Inode = t.Tuple[int, int]
 
@@ -87,17 +91,7 @@ class PrivatePlaces:
 
 def stray_secret(tree: Path, *, timeout: float, excluded: t.Container[str] = ()) -> str:
     """Like PrivatePlaces.reason(), but recognizes private files by name, to find copies outside the configured paths."""
-    names = ["-name", "swarm_*Z.tar.gz", "-o", "-name", _NODE_KEY, "-o", "-path", "*/points/config"]
-    argv = ["find", str(tree), "-type", "f", "(", *names, ")", "-print0"]
-    found = b""
-    try:
-        with stream_program(argv, attempted=f"search {tree}", remedy="Check the disk", timeout=timeout) as output:
-            found = output.read()
-    except CopyFailed as error:
-        if error.details.get("status") != 1:  # files have vanished meanwhile; unreadable ones fail the copy
-            raise
-    for name in filter(None, found.split(b"\0")):
-        file = Path(os.fsdecode(name))
+    for file in _candidates(tree, timeout):
         password = file.parent.parent / "password"
         secret = password if file.name == "config" else file
         if tree in secret.parents and str(secret.relative_to(tree)) in excluded:
@@ -109,6 +103,32 @@ def stray_secret(tree: Path, *, timeout: float, excluded: t.Container[str] = ())
         if file.name == "config" and is_within(password, tree) and password.is_file():
             return f"it contains {password}, the password of a data repository"
     return ""
+
+
+def _candidates(tree: Path, timeout: float) -> t.Iterator[Path]:
+    """Yield the files of a tree that are named like private ones. Raises CopyFailed at the time limit."""
+    attempted = f"search {tree}"
+    remedy = "Check the disk"
+    names = ["-name", _ARCHIVE_NAMES, "-o", "-name", _NODE_KEY, "-o", "-path", _REPOSITORY_CONFIG]
+    argv = ["find", str(tree), "-type", "f", "(", *names, ")", "-print0"]
+    try:
+        with stream_program(argv, attempted=attempted, remedy=remedy, timeout=timeout) as output:
+            found = output.read()
+    except CopyFailed as error:  # find is faster, but can give up or crash when a directory is renamed
+        if error.details.get("expired"):
+            raise
+    else:
+        yield from (Path(os.fsdecode(name)) for name in found.split(b"\0") if name)
+        return
+    deadline = time.monotonic() + timeout
+    for directory, dummy, files in os.walk(tree):  # it skips unreadable directories, which fail the copy
+        if time.monotonic() > deadline:
+            raise CopyFailed(attempted, f"it did not finish within {timeout:.0f} s", remedy, expired=True)
+        for name in files:
+            path = os.path.join(directory, name)
+            is_candidate = name == _NODE_KEY or fnmatch(name, _ARCHIVE_NAMES) or fnmatch(path, _REPOSITORY_CONFIG)
+            if is_candidate and not os.path.islink(path):
+                yield Path(path)
 
 
 def _states(state: Path) -> list[Path]:

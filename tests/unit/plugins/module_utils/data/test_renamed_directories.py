@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A tree can be measured while its application renames directories."""
+"""A tree can be measured and searched while its application renames directories."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data import partial_trees, trees
+from ansible_collections.quorate.swarm.plugins.module_utils.data.private import stray_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import NOTHING
 from ansible_collections.quorate.swarm.tests.unit.busy_tree import swap
@@ -51,6 +52,36 @@ def test_the_disk_space_includes_what_stays(tree):
 def test_the_sizes_include_what_stays(tree):
     for dummy in range(200):
         assert STILL_BYTES in list(trees.entry_sizes(tree))
+
+
+def test_a_key_that_stays_is_found(tree):
+    for number in range(20):
+        (tree / f"still-{number}").mkdir()
+    key = tree / [name for name in os.listdir(tree) if name.startswith("still-")][-1] / "swarm-node.key"
+    key.touch()
+    for dummy in range(200):
+        assert str(key) in stray_secret(tree, timeout=60)
+
+
+@pytest.mark.parametrize("ending", ["exit 1", "kill -ABRT $$"])
+@pytest.mark.parametrize(
+    ("files", "is_secret"),
+    [
+        (["old/certificates/swarm-node.key"], True),
+        (["copies/swarm_abc_m1_20260101T000000Z.tar.gz"], True),
+        (["repository/points/config", "repository/password"], True),
+        (["application/settings/config", "application/password"], False),
+    ],
+)
+def test_the_search_goes_on_when_find_gives_up(tmp_path, monkeypatch, ending, files, is_secret):
+    (tmp_path / "find").write_text(f"#!/bin/sh\nulimit -c 0\n{ending}\n")
+    (tmp_path / "find").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
+    for name in files:
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).touch()
+    reason = stray_secret(tmp_path, timeout=60)
+    assert str(tmp_path / files[-1]) in reason if is_secret else not reason
 
 
 def test_a_missing_tree_is_not_taken_for_a_renamed_one(tmp_path):

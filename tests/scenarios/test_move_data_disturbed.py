@@ -150,7 +150,10 @@ def test_a_service_whose_source_was_pruned_during_the_stop_can_be_restored(lab, 
     repository = Repository(str(tmp_path / "repository")).variables()
     playbook(lab, "backup_data", {**repository, "swarm_data_select": "all"})
     assert move(interruption("kill_before", QUORATE_KILL_BEFORE="Copy the last changes, and verify the copy")).rc < 0
-    lab.host("w1").run("docker volume ls --quiet | xargs docker volume rm --force")
+    source = lab.host("w1")
+    assert not source.docker("ps", "--quiet")
+    wait_until(lambda: not source.docker("ps", "--all", "--quiet"), timeout=120, what="the removal of the container")
+    source.run("docker volume ls --quiet | xargs docker volume rm --force")
     assert "restore_data=service/app" in failure_of(move(move_data_cancel="true")) and not tasks(lab, "app")
     playbook(lab, "restore_data", {**repository, "restore_data": "service/app", "restore_data_confirmed": True})
     assert seen_by(lab, "app") == {1: ("w1", "1@w1,1@w1,")}

@@ -219,7 +219,8 @@ def test_a_restore_starts_exited_servers_and_restarts_clients_that_gave_up(lab_f
         )
         wait_until(lambda: "ok" in manager.run("ls /var/lib/docker/volumes/rows/_data || true").stdout)
         server = "trap 'exit 0' TERM; sleep 1d & wait"
-        client = f"if timeout 3 wget -qO- http://{manager.address}:8080/ok; then {server}; fi; exit"
+        # It gives up slowly: a task that ends before the restore has seen it running is started once more.
+        client = f"if timeout 3 wget -qO- http://{manager.address}:8080/ok; then {server}; fi; sleep 5; exit"
         stateless("api", f"{client} 0", "--replicas=2")
         stateless("web", f"{client} 1", "--restart-max-attempts=1", "--restart-delay=1s")
         stateless("agent", server, "--mode=global", "--label=quorate.swarm.job=false")

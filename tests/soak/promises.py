@@ -66,6 +66,12 @@ class Run:
     def errors(self) -> list[str]:
         return [line.strip() for line in self.complaints if re.search("ERROR|FAILED", line)]
 
+    @property
+    def other_content(self) -> str:
+        """The value of swarm_data_take_backup that it offers, if it asks about content in the place of a backup."""
+        offer = re.search(r"-e swarm_data_take_backup=(\S+)", self.output)
+        return offer[1] if offer else ""
+
     def blames_only(self, names: Collection[str]) -> bool:
         """Whether it has failed, and each error names one of these. A heading is judged by the lines below it."""
         blocks = re.findall(r"^( *)((?:ERROR|FAILED)\b.*)((?:\n\1[ -].*)*)", self.output, re.MULTILINE)

@@ -119,6 +119,7 @@ class Session:
     Attributes:
         acknowledged: For each recovery point, the records of sound data that were acknowledged before it began.
         backups: The runs of backup_data.
+        restored: The services whose data no host had before the last restore of the swarm.
         revisions: Those that the services had when the newest point was made.
         second: The repository to which backups copy their points, once an episode has added it.
     """
@@ -132,6 +133,7 @@ class Session:
         self.points: list[Point] = []
         self.acknowledged: dict[str, list[Record]] = {}
         self.backups: list[Run] = []
+        self.restored: set[str] = set()
         self.revisions: dict[str, int] = {}
         self.rng = random.Random()
         self.twist = Twist()
@@ -407,7 +409,7 @@ class Session:
         world = self.world
         broken = [name for name, service in world.services.items() if service.is_broken]
         is_routine = request.only_looks or request.playbook == "backup_data"
-        if request.restores and run.blames_only(set(broken) & set(request.asked)):
+        if request.restores and run.blames_only(set(broken) & set(request.asked)) and not run.other_content:
             run = replace(run, status=0)
         self.report(promises.explains_itself(run, must_succeed=request.must_succeed and not is_routine))
         if is_routine and request.must_succeed:

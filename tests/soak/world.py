@@ -96,6 +96,11 @@ class World:
     def ask(self, method: str, path: str, body: object = None) -> Any:
         return ask(self.lab.hosts[self.swarm().manager], method, path, body)
 
+    def services_with_containers(self) -> set[str]:
+        """Return the services of which a host has a container, running or not."""
+        containers = [each for host in self.hosts for each in get(host, "/containers/json?all=1") or []]
+        return {each["Labels"].get("com.docker.swarm.service.name", "") for each in containers}
+
     def inspect(self) -> tuple[State, list[Problem]]:
         """Look at the applications. The ledger follows each task that has continued its own data."""
         due = self.ledger.due()

@@ -39,7 +39,8 @@ def removed_stack(session: Session) -> None:
         world.ask("DELETE", f"/services/{name}")
     if not any("secret" in each.uses for each in world.services.values() if each.stack != stack) and stack == "front":
         world.ask("DELETE", f"/secrets/{SECRET}")
-    within(30, lambda: not any(task.service in services for task in world.observe().tasks))
+    # Swarm removes an ended container a little later, with its anonymous volumes. That is no change by the playbook.
+    within(60, lambda: world.services_with_containers().isdisjoint(services))
     session.operate(Request("bring_back", {"bring_back": f"stack/{stack}"}, asked=services))
 
 
@@ -166,7 +167,8 @@ def absent_worker(session: Session) -> None:
     outlast_retention(session, must_succeed=False)
     session.report(promises.keeps_last_copies(saved.values(), session.stored(), "in the repository"))
     older = {service.name for service in world.services.values() if is_single(service) and service.homes[0] == name}
-    session.report(promises.older_data_is_named(lose_all_hosts(session), older))
+    run = lose_all_hosts(session)
+    session.report(promises.older_data_is_named(run, older & session.restored))
 
 
 @episode(KILLED, weight=2, needs=is_database)

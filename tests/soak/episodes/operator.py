@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
@@ -167,8 +166,8 @@ def take_backup(session: Session, request: Request, content: Content) -> Run:
     given_up = [record for record in session.latest().values() if record.service in dumped and record.stream in due]
     request = replace(request, restores=[*request.restores, *given_up])
     run = session.plan(request) if session.rng.random() < 0.5 else session.play(replace(request, must_succeed=False))
-    if offer := re.search(r"-e swarm_data_take_backup=(\S+)", run.output):
-        return session.operate(request.given(swarm_data_take_backup=offer[1]))
+    if run.other_content:
+        return session.operate(request.given(swarm_data_take_backup=run.other_content))
     if run.status > 0 and "was not confirmed" not in run.output:
         session.report(promises.explains_itself(run, must_succeed=True))
     return session.operate(request) if run.status else run
@@ -190,6 +189,7 @@ def restore(
     world.has_quorum = False
     content = replace_for_restore(session, names, keep_addresses=keep_addresses)
     records = _give_up_unsaved(session)
+    session.restored = {record.service for record in records}
     request = Request("restore", variables, asked=world.services, restores=records, joins=names, moves=moved)
     run = take_backup(session, request, content)
     swarm = world.swarm()

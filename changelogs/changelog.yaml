@@ -1280,6 +1280,10 @@ releases:
           a missing repository or a lost pack.
         - restic repositories - if opening one times out, quote the error that restic
           retried, such as a missing bucket.
+        - restore - a new host was kept out of the swarm for lack of a bind mount
+          that the run had just restored, if a service that was not parked waited
+          for that host. ``recover_quorum`` and ``repair`` now see restored directories
+          too.
         - restore - an empty directory on mounted network storage no longer keeps
           a service parked.
         - restore - an unrelated swarm of one node in the inventory no longer fails
@@ -1488,6 +1492,7 @@ releases:
       - rented-storage.yml
       - repeated-replays.yml
       - restore-data-requests.yml
+      - restored-directory-joins.yml
       - restored-tasks.yml
       - returning-managers.yml
       - runbook-steps.yml

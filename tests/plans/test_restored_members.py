@@ -10,6 +10,10 @@ from cases import RED, all_up
 from interpreter import Run
 from test_own_swarm import output_of, reinstall_with_init, site
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service, api_task
+
 __all__ = ["site"]  # a fixture
 
 
@@ -48,3 +52,47 @@ def test_a_host_in_both_groups_is_a_manager(site):
     options = lose_swarm(site, "m1")
     assert not Run(site.world, "restore", {**options, "swarm_workers_group": "swarm_managers"}).failures
     assert all_up(site, 3, 3)
+
+
+def add_waiting_service(monkeypatch, mounts, copies):
+    """Add a service that is not parked and waits for w1, whose disk has these copies."""
+    container = {"Mounts": [{"Type": kind, "Source": source, "Target": f"/{kind}"} for kind, source in mounts.items()]}
+    service = api_service("db", "node.hostname==w1", container=container)
+    waiting = Task.from_api(api_task("db", "", state="pending"))
+
+    def applications_of(call):
+        return [(service, [waiting])] if call.world.state(call.name) == "manager" else []
+
+    def storage_facts(call):
+        return HostStorage(call.name, call.host["node"] or "", copies=copies if call.name == "w1" else [])
+
+    monkeypatch.setattr("simulated.workloads.applications_of", applications_of)
+    monkeypatch.setattr("simulated.info.storage_facts", storage_facts)
+
+
+@pytest.mark.parametrize(
+    ("copies", "joins"),
+    [
+        ([DataCopy("bind mount", "/srv/db")], True),
+        ([DataCopy("bind mount", "/srv/db", is_empty=True)], False),
+        ([DataCopy("bind mount", "/srv/other")], False),
+    ],
+    ids=["restored", "empty", "another"],
+)
+def test_a_new_host_joins_if_it_has_the_directory_of_a_waiting_service(site, monkeypatch, copies, joins):
+    site.world.add_swarm(RED, ["m1"], ["w1"])
+    options = lose_swarm(site, "m1")
+    add_waiting_service(monkeypatch, {"bind": "/srv/db"}, copies)
+    run = Run(site.world, "restore", options)
+    assert (site.world.hosts["w1"]["cluster"] == RED) == joins
+    assert ("without the bind mount /srv/db" in output_of(run)) != joins
+
+
+def test_an_empty_directory_beside_a_volume_keeps_no_host_out(site, monkeypatch):
+    site.world.add_swarm(RED, ["m1"], ["w1"])
+    options = lose_swarm(site, "m1")
+    site.world.hosts["w1"]["volumes"] = ["db"]
+    empty = DataCopy("bind mount", "/srv/logs", is_empty=True)
+    add_waiting_service(monkeypatch, {"volume": "db", "bind": "/srv/logs"}, [empty])
+    Run(site.world, "restore", options)
+    assert site.world.hosts["w1"]["cluster"] == RED

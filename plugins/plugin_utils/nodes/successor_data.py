@@ -51,8 +51,12 @@ def check_data(
 
 
 def _storage_of(info: HostInfo) -> HostStorage:
-    """The volumes and paths of a host. Without the subset applications, only its volumes are known."""
-    storage = info.facts.applications.storage if info.facts.applications else HostStorage(info.hostname)
+    """The volumes and paths of a host. The subset storage only adds data: its backup may have an empty directory."""
+    if info.facts.applications:
+        storage = info.facts.applications.storage
+    else:
+        copies = info.facts.storage.copies if info.facts.storage else ()
+        storage = HostStorage(info.hostname, copies=[copy for copy in copies if not copy.is_empty])
     return dataclasses.replace(storage, volumes=[*storage.volumes, *(info.facts.volumes or ())])
 
 

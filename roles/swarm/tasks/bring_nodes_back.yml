@@ -6,7 +6,7 @@
   vars:
     __swarm_operation: bring_nodes_back
     __swarm_gather: >-
-      {{ ['nodes', 'identity', 'addresses', 'workloads', 'volumes'] + __swarm_also_gather | default([]) }}
+      {{ ['nodes', 'identity', 'addresses', 'workloads', 'volumes'] + __swarm_also_gather | default(['storage']) }}
 
 - name: Decide which managers join
   quorate.swarm.swarm_plan:

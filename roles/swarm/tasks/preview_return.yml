@@ -3,7 +3,7 @@
 # is not confirmed. It changes nothing.
 - name: Inspect every host for the plan
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, addresses, workloads, volumes]
+    gather: [nodes, identity, addresses, workloads, volumes, storage]
     settle_timeout: 0
   register: __bring_nodes_back_info
   ignore_unreachable: true

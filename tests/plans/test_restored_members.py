@@ -54,45 +54,41 @@ def test_a_host_in_both_groups_is_a_manager(site):
     assert all_up(site, 3, 3)
 
 
-def add_waiting_service(monkeypatch, mounts, copies):
-    """Add a service that is not parked and waits for w1, whose disk has these copies."""
-    container = {"Mounts": [{"Type": kind, "Source": source, "Target": f"/{kind}"} for kind, source in mounts.items()]}
-    service = api_service("db", "node.hostname==w1", container=container)
-    waiting = Task.from_api(api_task("db", "", state="pending"))
+def add_waiting_services(monkeypatch, directories, **storage):
+    """Add a service for each directory. They are not parked and wait for w1, which reports this storage."""
+    applications = []
+    for directory in directories:
+        name = directory.rpartition("/")[2]
+        container = {"Mounts": [{"Type": "bind", "Source": directory, "Target": "/data"}]}
+        waiting = Task.from_api(api_task(name, "", state="pending"))
+        applications.append((api_service(name, "node.hostname==w1", container=container), [waiting]))
 
     def applications_of(call):
-        return [(service, [waiting])] if call.world.state(call.name) == "manager" else []
+        return applications if call.world.state(call.name) == "manager" else []
 
     def storage_facts(call):
-        return HostStorage(call.name, call.host["node"] or "", copies=copies if call.name == "w1" else [])
+        return HostStorage(call.name, call.host["node"] or "", **(storage if call.name == "w1" else {}))
 
     monkeypatch.setattr("simulated.workloads.applications_of", applications_of)
     monkeypatch.setattr("simulated.info.storage_facts", storage_facts)
 
 
 @pytest.mark.parametrize(
-    ("copies", "joins"),
+    ("copies", "undecided", "joins"),
     [
-        ([DataCopy("bind mount", "/srv/db")], True),
-        ([DataCopy("bind mount", "/srv/db", is_empty=True)], False),
-        ([DataCopy("bind mount", "/srv/other")], False),
+        ([DataCopy("bind mount", "/srv/db")], [], True),
+        ([DataCopy("bind mount", "/srv/db", is_empty=True)], [], False),
+        ([DataCopy("bind mount", "/srv/db")], ["/srv/db"], False),
+        ([], [], False),
     ],
-    ids=["restored", "empty", "another"],
+    ids=["restored", "emptied", "other content", "not restored"],
 )
-def test_a_new_host_joins_if_it_has_the_directory_of_a_waiting_service(site, monkeypatch, copies, joins):
+def test_a_new_host_joins_if_it_has_the_directory_of_each_waiting_service(site, monkeypatch, copies, undecided, joins):
     site.world.add_swarm(RED, ["m1"], ["w1"])
     options = lose_swarm(site, "m1")
-    add_waiting_service(monkeypatch, {"bind": "/srv/db"}, copies)
-    run = Run(site.world, "restore", options)
+    copies = [DataCopy("bind mount", "/srv/wiki"), *copies]
+    add_waiting_services(monkeypatch, ["/srv/wiki", "/srv/db"], copies=copies, undecided=undecided)
+    output = output_of(Run(site.world, "restore", options))
     assert (site.world.hosts["w1"]["cluster"] == RED) == joins
-    assert ("without the bind mount /srv/db" in output_of(run)) != joins
-
-
-def test_an_empty_directory_beside_a_volume_keeps_no_host_out(site, monkeypatch):
-    site.world.add_swarm(RED, ["m1"], ["w1"])
-    options = lose_swarm(site, "m1")
-    site.world.hosts["w1"]["volumes"] = ["db"]
-    empty = DataCopy("bind mount", "/srv/logs", is_empty=True)
-    add_waiting_service(monkeypatch, {"volume": "db", "bind": "/srv/logs"}, [empty])
-    Run(site.world, "restore", options)
-    assert site.world.hosts["w1"]["cluster"] == RED
+    assert ("without the bind mount /srv/db" in output) != joins
+    assert "without the bind mount /srv/wiki" not in output

@@ -95,3 +95,26 @@ def test_a_rerun_brings_deployed_services_to_their_data(lab_factory, playbook, t
     assert "strayed.1 ran on m1" in report and m1.run(f"ls {PATHS['strayed']}").stdout.split() == ["stray"]
     for label in ("parked", "restoring"):
         assert not m1.docker("service", "ls", "--quiet", f"--filter=label=quorate.swarm.{label}")
+
+
+def test_a_host_joins_with_the_restored_directory_that_a_new_service_waits_for(lab_factory, playbook, tmp_path):
+    lab = lab_factory(managers=1, workers=1)
+    repository = Repository(str(tmp_path / "repository")).variables()
+    placed = ("--constraint=node.hostname==w1", "--mount=type=bind,source=/srv/site,target=/data")
+    lab.host("w1").run("mkdir -p /srv/site; echo hello > /srv/site/page")
+    create_service(lab.host("m1"), "site", *placed)
+    playbook(lab, "backup_data", {**repository, "swarm_data_select": "all", "swarm_data_bind_mounts": True})
+
+    replace_all_hosts(lab, ["m1", "w1"])
+    m1, w1 = lab.host("m1"), lab.host("w1")
+    request = typed(
+        swarm_recovery_point="latest", restore_move_address="true", restore_lost_managers="m1", restore_confirmed="true"
+    )
+    playbook(lab, "restore", repository, [*request, *typed(restore_join="false")], check_rc=False)
+    assert ask(w1, "GET", "/info")["Swarm"]["LocalNodeState"] == "inactive"
+    creation = ("service", "create", "--detach", "--no-resolve-image", "--name=editor")
+    m1.docker(*creation, *placed, "busybox:latest", "sleep", "1000000")
+
+    playbook(lab, "restore", repository, request)
+    for name in ("site", "editor"):
+        assert w1.docker("exec", container_of(w1, name), "cat", "/data/page") == "hello"

@@ -42,7 +42,7 @@ def check_data(
         causes = [
             f"service {service} would start on {host} without the {data} of node {former.node.name}"
             for service, data in waiting
-            if holds[data] is False or not has_any
+            if (holds[data] is False or not has_any) and not _is_in_place(info, data)
         ]
         remedy = f"Restore the data on {host} or scale the services to 0, {_OVERRIDES}"
     if causes and not workloads.policy.allow_empty:
@@ -51,13 +51,15 @@ def check_data(
 
 
 def _storage_of(info: HostInfo) -> HostStorage:
-    """The volumes and paths of a host. The subset storage only adds data: its backup may have an empty directory."""
-    if info.facts.applications:
-        storage = info.facts.applications.storage
-    else:
-        copies = info.facts.storage.copies if info.facts.storage else ()
-        storage = HostStorage(info.hostname, copies=[copy for copy in copies if not copy.is_empty])
+    """The volumes and paths of a host. Without the subset applications, only its volumes are known."""
+    storage = info.facts.applications.storage if info.facts.applications else HostStorage(info.hostname)
     return dataclasses.replace(storage, volumes=[*storage.volumes, *(info.facts.volumes or ())])
+
+
+def _is_in_place(info: HostInfo, data: LocalData) -> bool:
+    """Whether the subset storage shows this data, such as a restored directory. That says nothing about other data."""
+    storage = info.facts.storage
+    return bool(storage and storage.holds(data) and not storage.is_undecided(data))
 
 
 def check_inherited_data(host: str, info: HostInfo, workloads: Workloads, gone: Node, *, attempted: str) -> list[str]:

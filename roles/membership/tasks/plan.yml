@@ -16,7 +16,7 @@
 
 - name: Inspect the host
   quorate.swarm.swarm_info:
-    gather: [identity, addresses, workloads, volumes, start]
+    gather: [identity, addresses, workloads, volumes, storage, start]
     service_name: "{{ membership_service_name }}"
     settle_timeout: 10
   register: __membership_found

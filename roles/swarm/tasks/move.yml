@@ -10,7 +10,7 @@
 
 - name: Inspect every host
   quorate.swarm.swarm_info: &look
-    gather: [nodes, identity, addresses, workloads, volumes, start]
+    gather: [nodes, identity, addresses, workloads, volumes, storage, start]
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures

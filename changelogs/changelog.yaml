@@ -1322,6 +1322,9 @@ releases:
           swarm no longer fail the report, and are not told to leave their swarm.
         - restore, renew_trust, rotate_unlock_key - end with a warning to save ``swarm_escrow_file``
           again if the unlock key has changed.
+        - 'restore, replay - a run that had no files to download skipped the rest
+          of its data step: links and volumes that were missing, and the records of
+          data that an interrupted run had put in place.'
         - restore, replay - any file at a destination, such as a ``.gitkeep`` or a
           freshly initialized database, counted as surviving data, so the backup was
           not restored and the run succeeded. Content now stays only if it provably
@@ -1488,6 +1491,7 @@ releases:
       - partitions-and-reruns.yml
       - proof-before-acting.yml
       - readiness_dependencies.yml
+      - records-after-kill.yml
       - renamed-directories.yml
       - rented-storage.yml
       - repeated-replays.yml

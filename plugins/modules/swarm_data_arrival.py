@@ -54,6 +54,7 @@ RETURN = r"""
 storage: {description: What this host has after the restore., returned: success, type: list, elements: dict}
 released: {description: Names of the services that were released., returned: success, type: list, elements: str}
 data: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: dict}
+has_work: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: bool, version_added: 1.4.0}
 images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: list, elements: str}
 skipped_images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: dict, version_added: 1.3.0}
 failed_images: {description: As of M(quorate.swarm.swarm_data_restore)., returned: success, type: dict}

@@ -210,6 +210,13 @@ data:
       version_added: 1.4.0
     problem: {description: Why it failed. Empty for other actions., type: str, version_added: 1.1.0}
     set_aside: {description: The volume or path with the previous content. Empty if none was moved., type: str}
+has_work:
+  description:
+    - Whether any data, image, link, volume or record of the requested snapshots was missing.
+    - It keeps its value in a task with C(changed_when).
+  returned: success
+  type: bool
+  version_added: 1.4.0
 images: {description: Names of the images that were missing., returned: success, type: list, elements: str}
 skipped_images:
   description: The problem of each optional image that could not be loaded, by its name.

@@ -416,6 +416,8 @@ class Run:
             if result.get("unreachable"):
                 return result
             seen = {**variables, task.get("register", "__result"): result}
+            if "changed_when" in task:
+                result["changed"] = self.holds(task["changed_when"], seen)
             if "failed_when" in task:
                 result["failed"] = self.holds(task["failed_when"], seen)
             if "until" not in task or self.holds(task["until"], seen):

@@ -21,9 +21,9 @@ def replace_host(lab):
     return lab.add("m1", address=address)
 
 
-def offered(run):
-    """The variables of the printed command that takes the backup."""
-    command = re.findall(r"set the content aside, run: (.*?)(?:\\n|$)", run.stdout, re.MULTILINE)[-1]
+def offered(run, choice="set the content aside"):
+    """The variables of the printed command for a choice, by default the one that takes the backup."""
+    command = re.findall(rf"{choice}, run: (.*?)(?:\\n|$)", run.stdout, re.MULTILINE)[-1]
     return re.findall(r"-e (\S+)", command)
 
 
@@ -63,6 +63,23 @@ def test_a_provisioned_host_gets_the_backup_only_by_choice(lab_factory, playbook
         host.run(f"grep 'of the new host' {HOME}/.ssh/authorized_keys && ls /srv/uploads.before-restore-*/.gitkeep")
         host.forget_connections()
         site.run("backup_data", "swarm_data_bind_mounts=true")
+
+
+def test_the_printed_command_keeps_the_content_when_nothing_else_is_left_to_restore(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 0) as lab:
+        site = Site(lab, playbook, tmp_path / "points")
+        markers.create(lab.hosts["m1"], "db", "db")
+        markers.tasks(lab, 1)
+        site.back_up()
+        host = replace_host(lab)
+        host.docker("run", "--rm", "--volume=db:/data", "busybox", "sh", "-c", "echo own > /data/id")
+        first = site.run(*RESTORE, "restore_confirmed=true", check_rc=False)
+        assert first.rc == 2, first.readable()[-6000:]
+
+        site.run("restore", *offered(first, "go without the backup"))
+
+        assert markers.identities(markers.tasks(lab, 1)) == {"db.1": "own"}
+        site.run(*RESTORE)  # nothing is left that needs a confirmation
 
 
 def test_the_backup_replaces_a_deployment_that_still_runs(lab_factory, playbook, tmp_path):

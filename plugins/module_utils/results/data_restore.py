@@ -76,6 +76,7 @@ class DataRestoreResult:
     images: list[str] = dataclasses.field(default_factory=list)  #: the names of those that are loaded
     steps: list[Step] = dataclasses.field(default_factory=list)
     changed: bool = False
+    has_work: bool = False  #: like changed, which the keyword changed_when overwrites
     failed_images: dict[str, str] = dataclasses.field(default_factory=dict)  #: the problem of each, by name
     missing_paths: list[str] = dataclasses.field(
         default_factory=list

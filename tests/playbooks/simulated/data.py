@@ -155,6 +155,7 @@ def swarm_data_restore(call: Call) -> Json:
             is_aside = action == "replaced" and options["state"] != "downloaded" and not call.check
             result.data.append(RestoredData("volume", source, action, f"{source}.before-restore" if is_aside else ""))
             result.changed |= action != "kept"
+    result.has_work = result.changed
     return encode(result)
 
 

@@ -142,11 +142,13 @@ class _DataRestore:
             self._routes.add_other_mounts(self._wanted, {*self._problems, *self._postponed})
         if is_moving:
             self._record()
+        has_work = bool(self._wanted or self._images or unregistered or self._routes.created or unrecorded)
         result = DataRestoreResult(
             data=[self._explained_outcome(destination, replaced) for destination in self._layout.destinations],
             images=list(self._images),
             steps=steps_taken(self._steps),
-            changed=bool(self._wanted or self._images or unregistered or self._routes.created or unrecorded),
+            changed=has_work,
+            has_work=has_work,
             failed_images=self._image_problems(optional=False),
             skipped_images={**self._image_problems(optional=True), **self._foreign_images, **self._taken_tags()},
             created_paths=self._routes.created,

@@ -438,7 +438,7 @@ def has_work(play: Play, name: str) -> bool:
     """Whether any host has changed something in a registered result of swarm_data_restore, or would try to."""
     results = (outcome.value for outcome in play.outcomes(name, DataRestoreResult).values() if outcome.value)
     for result in results:
-        if result.changed or result.images or result.failed_images:
+        if result.has_work or result.failed_images:
             return True
         if any(data.action != "kept" or data.was_postponed for data in result.data):
             return True

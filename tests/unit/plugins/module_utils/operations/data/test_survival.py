@@ -10,6 +10,7 @@ import os
 import shutil
 import stat
 import time
+from unittest.mock import Mock
 
 import pytest
 
@@ -17,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data import identity
 from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import Volumes
 from ansible_collections.quorate.swarm.plugins.module_utils.data.workspace import Workspace
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import restore
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survival import SurvivalProofs
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup, swarm_storage_info
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
@@ -43,6 +45,8 @@ class Site(DataNode):
 
     def outcome(self, snapshot, choice="fail", **options):
         (data,) = self.recover(snapshot, choice, **options)["data"]
+        if data["action"] != "failed" and not options:
+            assert not self.recover(snapshot, choice, check=True)["has_work"], "a repeated run would need consent"
         return data["kept_because"] or data["action"]
 
     def lose_data_root(self):
@@ -121,6 +125,26 @@ def test_content_that_the_user_keeps_counts_as_the_data_from_then_on(site, data,
     assert [site.outcome(copy, choice) for choice in ("fail", "keep", "fail")] == ["failed", "chosen", "chosen"]
     assert files(path) == STOCK and site.undecided() == []
     assert site.outcome(copy, "set_aside") == "replaced" and files(path) == BACKED_UP
+
+
+def test_a_choice_to_keep_content_is_work(site, data, copy):
+    site.lose_everything()
+    site.fill(data, STOCK)
+    assert site.outcome(copy) == "failed"
+    assert site.recover(copy, "keep", check=True)["has_work"]
+
+
+def test_data_that_a_killed_run_has_not_recorded_is_work(site, data, copy, monkeypatch):
+    site.lose_everything()
+    path = site.fill(data, STOCK)
+    assert site.outcome(copy) == "failed"
+    with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+        patch.setattr(restore, "write_lineage", Mock(side_effect=KeyboardInterrupt))
+        site.recover(copy, "set_aside")
+    assert files(path) == BACKED_UP and site.undecided() == [data["source"]]
+
+    assert site.recover(copy, "set_aside", check=True)["has_work"]
+    assert site.outcome(copy, "set_aside") == "restored" and site.undecided() == []
 
 
 @only_paths

@@ -66,6 +66,13 @@ def test_the_plan_names_a_bind_source_that_a_host_lacks(fields):
     assert plan.checked(play).failures == [] and "were not checked: no restic" in plan.checked(play).lines[-1]
 
 
+@pytest.mark.parametrize("has_work", [False, True])
+def test_kept_data_is_work_if_the_host_says_so_although_its_task_reports_no_change(has_work):
+    result = {"data": [{"kind": "volume", "source": "db", "action": "kept"}], "changed": False, "has_work": has_work}
+    plan, play = planned(point_of(DB, db="load"), data_checked={"w1": result})
+    assert plan.has_work(play) is has_work
+
+
 def test_a_failed_copy_holds_back_its_service_and_does_not_end_the_run():
     result = {"data": [{"kind": "volume", "source": "db", "action": "failed", "problem": "No image."}]}
     plan, play = planned(point_of(DB, db="load"), data_restored={"w1": result})

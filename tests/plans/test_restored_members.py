@@ -80,25 +80,8 @@ def add_waiting_services(monkeypatch, directories, **storage):
         ([DataCopy("bind mount", "/srv/db", is_empty=True)], [], False),
         ([DataCopy("bind mount", "/srv/db")], ["/srv/db"], False),
         ([], [], False),
-        ([DataCopy("bind mount", "/srv", lineage="a")], [], True),
-        ([DataCopy("bind mount", "/srv", lineage="a", is_empty=True)], [], False),
-        ([DataCopy("bind mount", "/srv", lineage="a")], ["/srv"], False),
-        ([DataCopy("bind mount", "/srv", lineage="a")], ["/srv/db"], False),
-        ([DataCopy("bind mount", "/srv", lineage="a"), DataCopy("bind mount", "/srv/db", is_empty=True)], [], False),
-        ([DataCopy("bind mount", "/srv")], [], False),
     ],
-    ids=[
-        "restored",
-        "emptied",
-        "other content",
-        "not restored",
-        "inside a restored one",
-        "inside an emptied one",
-        "inside other content",
-        "other content inside a restored one",
-        "empty inside a restored one",
-        "inside one that a task has only mounted",
-    ],
+    ids=["restored", "emptied", "other content", "not restored"],
 )
 def test_a_new_host_joins_if_it_has_the_directory_of_each_waiting_service(site, monkeypatch, copies, undecided, joins):
     site.world.add_swarm(RED, ["m1"], ["w1"])

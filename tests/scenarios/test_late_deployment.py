@@ -101,7 +101,7 @@ def test_a_host_joins_with_the_restored_directory_that_a_new_service_waits_for(l
     lab = lab_factory(managers=1, workers=1)
     repository = Repository(str(tmp_path / "repository")).variables()
     placed = ("--constraint=node.hostname==w1", "--mount=type=bind,source=/srv/site,target=/data")
-    lab.host("w1").run("mkdir -p /srv/site/old; echo hello > /srv/site/page; echo bye > /srv/site/old/page")
+    lab.host("w1").run("mkdir -p /srv/site; echo hello > /srv/site/page")
     create_service(lab.host("m1"), "site", *placed)
     playbook(lab, "backup_data", {**repository, "swarm_data_select": "all", "swarm_data_bind_mounts": True})
 
@@ -112,10 +112,9 @@ def test_a_host_joins_with_the_restored_directory_that_a_new_service_waits_for(l
     )
     playbook(lab, "restore", repository, [*request, *typed(restore_join="false")], check_rc=False)
     assert ask(w1, "GET", "/info")["Swarm"]["LocalNodeState"] == "inactive"
-    for name, source in {"editor": "/srv/site", "archive": "/srv/site/old"}.items():
-        creation = ("service", "create", "--detach", "--no-resolve-image", f"--name={name}", placed[0])
-        m1.docker(*creation, f"--mount=type=bind,source={source},target=/data", "busybox:latest", "sleep", "1000000")
+    creation = ("service", "create", "--detach", "--no-resolve-image", "--name=editor")
+    m1.docker(*creation, *placed, "busybox:latest", "sleep", "1000000")
 
     playbook(lab, "restore", repository, request)
-    for name, page in {"site": "hello", "editor": "hello", "archive": "bye"}.items():
-        assert w1.docker("exec", container_of(w1, name), "cat", "/data/page") == page
+    for name in ("site", "editor"):
+        assert w1.docker("exec", container_of(w1, name), "cat", "/data/page") == "hello"

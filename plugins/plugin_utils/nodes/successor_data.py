@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
-from pathlib import PurePosixPath
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
@@ -58,21 +57,9 @@ def _storage_of(info: HostInfo) -> HostStorage:
 
 
 def _is_in_place(info: HostInfo, data: LocalData) -> bool:
-    """Whether a host shows this data, such as a restored directory. That says nothing about the data beside it.
-
-    A directory inside a copy has no record of its own, so the nearest recorded one stands for it.
-    """
-    storage = info.facts.storage or _storage_of(info)
-    if storage.is_undecided(data):
-        return False
-    if storage.holds(data) is not None:
-        return bool(storage.holds(data))
-    for parent in PurePosixPath(data.source).parents:
-        outer = LocalData(data.kind, str(parent))
-        copy = storage.copy_of(outer)
-        if copy and copy.lineage:
-            return not copy.is_empty and not storage.is_undecided(outer)
-    return False
+    """Whether the subset storage shows this data, such as a restored directory. That says nothing about other data."""
+    storage = info.facts.storage
+    return bool(storage and storage.holds(data) and not storage.is_undecided(data))
 
 
 def check_inherited_data(host: str, info: HostInfo, workloads: Workloads, gone: Node, *, attempted: str) -> list[str]:

@@ -1322,9 +1322,10 @@ releases:
           swarm no longer fail the report, and are not told to leave their swarm.
         - restore, renew_trust, rotate_unlock_key - end with a warning to save ``swarm_escrow_file``
           again if the unlock key has changed.
-        - 'restore, replay - a run that had no files to download skipped the rest
-          of its data step: links and volumes that were missing, and the records of
-          data that an interrupted run had put in place.'
+        - restore, replay - a run that had no files to download did not create a missing
+          volume for data that was there, or record data that was kept or that an
+          interrupted run had put in place. A ``replay`` that has only this to do
+          now asks for confirmation once.
         - restore, replay - any file at a destination, such as a ``.gitkeep`` or a
           freshly initialized database, counted as surviving data, so the backup was
           not restored and the run succeeded. Content now stays only if it provably

@@ -212,7 +212,8 @@ data:
     set_aside: {description: The volume or path with the previous content. Empty if none was moved., type: str}
 has_work:
   description:
-    - Whether any data, image, link, volume or record of the requested snapshots was missing.
+    - Whether the call downloads or puts in place any data, or adds an image, a link, a volume or the record of kept data.
+      A snapshot that has failed or is postponed does not count.
     - It keeps its value in a task with C(changed_when).
   returned: success
   type: bool

@@ -79,7 +79,8 @@ def test_the_printed_command_keeps_the_content_when_nothing_else_is_left_to_rest
         site.run("restore", *offered(first, "go without the backup"))
 
         assert markers.identities(markers.tasks(lab, 1)) == {"db.1": "own"}
-        site.run(*RESTORE)  # nothing is left that needs a confirmation
+        plan = site.run(*RESTORE, check_rc=False)
+        assert "will be restored first" in first.stdout and "will be restored first" not in plan.stdout
 
 
 def test_the_backup_replaces_a_deployment_that_still_runs(lab_factory, playbook, tmp_path):

@@ -16,7 +16,7 @@ from pathlib import Path
 from ...data import network, trees
 from ...data.failures import is_interruption
 from ...data.layout import Download, RestoreDestination, RestoreLayout
-from ...data.lineage import lineage_file, read_lineage, replace_record, write_lineage
+from ...data.lineage import is_beside_record, lineage_file, read_lineage, replace_record, write_lineage
 from ...data.locations import Volumes, name_of
 from ...data.lock import hold_data_lock
 from ...data.login_files import find_login_files, keep_login_permissions
@@ -67,6 +67,13 @@ def restore_data(host: Host) -> DataRestoreResult:
 
 def _is_optional(item: Download | str) -> bool:
     return isinstance(item, Download) and item.is_optional
+
+
+def _renew_ctime(path: Path) -> None:
+    """Keep adopted content that is older than its copy from looking like a disk that was rolled back since."""
+    with contextlib.suppress(OSError):  # such as a read-only file system
+        status = path.stat()
+        os.utime(path, ns=(status.st_atime_ns, status.st_mtime_ns))
 
 
 class _DataRestore:
@@ -556,6 +563,8 @@ class _DataRestore:
                 write(snapshot=snapshot, until=until)
             elif destination in unrecorded:
                 lacks_proof = self._choice.kept[destination.download] in ("", "chosen")
+                if not is_beside_record(self._volumes, location):
+                    _renew_ctime(location.path)
                 write(snapshot=DECLINED + snapshot if lacks_proof else "")
             elif self._is_undecided(destination) and read_lineage(self._volumes, location) == given.lineage:
                 replace_record(lineage_file(self._volumes, location), None)  # the next backup would vouch for it

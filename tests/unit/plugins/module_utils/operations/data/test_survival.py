@@ -134,6 +134,25 @@ def test_a_choice_to_keep_content_is_work(site, data, copy):
     assert site.recover(copy, "keep", check=True)["has_work"]
 
 
+@pytest.mark.parametrize(("content", "choice"), [(BACKED_UP, "fail"), ({"orders": "own"}, "keep")])
+def test_kept_content_that_is_older_than_the_backup_is_recognized_again(site, content, choice):
+    standby = site.folder / "standby"
+    write(standby / "shop", content)
+    time.sleep(1.1)
+    data = bind(site.srv / "shop")
+    site.fill(data, BACKED_UP)
+    copy = site.back_up(data)
+    site.lose_everything()
+    standby.rename(site.srv)
+    modified = (site.srv / "shop").stat().st_mtime_ns
+
+    assert actions(site.recover(copy, choice)) == ["kept"]
+
+    again = site.recover(copy, check=True)
+    assert actions(again) == ["kept"] and not again["has_work"]
+    assert files(site.srv / "shop") == content and (site.srv / "shop").stat().st_mtime_ns == modified
+
+
 def test_data_that_a_killed_run_has_not_recorded_is_work(site, data, copy, monkeypatch):
     site.lose_everything()
     path = site.fill(data, STOCK)

@@ -80,6 +80,7 @@ def test_the_printed_command_keeps_the_content_when_nothing_else_is_left_to_rest
 
         assert markers.identities(markers.tasks(lab, 1)) == {"db.1": "own"}
         plan = site.run(*RESTORE, check_rc=False)
+        assert plan.rc == 0 or plan.needs_confirmation, plan.readable()[-6000:]
         assert "will be restored first" in first.stdout and "will be restored first" not in plan.stdout
 
 

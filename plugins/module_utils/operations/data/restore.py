@@ -16,7 +16,7 @@ from pathlib import Path
 from ...data import network, trees
 from ...data.failures import is_interruption
 from ...data.layout import Download, RestoreDestination, RestoreLayout
-from ...data.lineage import is_beside_record, lineage_file, read_lineage, replace_record, write_lineage
+from ...data.lineage import lineage_file, read_lineage, replace_record, write_lineage
 from ...data.locations import Volumes, name_of
 from ...data.lock import hold_data_lock
 from ...data.login_files import find_login_files, keep_login_permissions
@@ -556,16 +556,16 @@ class _DataRestore:
                 is_restore=True,
                 is_chosen=given.chosen,
                 chosen_for=given.chosen_for,
+                # Whoever replaces data on purpose gives up its newer backups.
+                until=moment(given.created) if given.created and not self._replaces else None,
             )
             if destination.download not in self._problems and destination.staging.is_in_place:
-                # Whoever replaces data on purpose gives up its newer backups.
-                until = moment(given.created) if given.created and not self._replaces else None
-                write(snapshot=snapshot, until=until)
+                write(snapshot=snapshot)
             elif destination in unrecorded:
                 lacks_proof = self._choice.kept[destination.download] in ("", "chosen")
-                if not is_beside_record(self._volumes, location):
-                    _renew_ctime(location.path)
                 write(snapshot=DECLINED + snapshot if lacks_proof else "")
+                if not self._proofs.by_record(destination):
+                    _renew_ctime(location.path)
             elif self._is_undecided(destination) and read_lineage(self._volumes, location) == given.lineage:
                 replace_record(lineage_file(self._volumes, location), None)  # the next backup would vouch for it
 

@@ -134,14 +134,16 @@ def test_a_choice_to_keep_content_is_work(site, data, copy):
     assert site.recover(copy, "keep", check=True)["has_work"]
 
 
+@pytest.mark.parametrize("is_current", [False, True])
 @pytest.mark.parametrize(("content", "choice"), [(BACKED_UP, "fail"), ({"orders": "own"}, "keep")])
-def test_kept_content_that_is_older_than_the_backup_is_recognized_again(site, content, choice):
+def test_kept_content_that_is_older_than_the_backup_is_recognized_again(site, content, choice, is_current):
     standby = site.folder / "standby"
     write(standby / "shop", content)
     time.sleep(1.1)
     data = bind(site.srv / "shop")
     site.fill(data, BACKED_UP)
     copy = site.back_up(data)
+    copy["data"][0]["chosen"] = is_current
     site.lose_everything()
     standby.rename(site.srv)
     modified = (site.srv / "shop").stat().st_mtime_ns
@@ -151,6 +153,31 @@ def test_kept_content_that_is_older_than_the_backup_is_recognized_again(site, co
     again = site.recover(copy, check=True)
     assert actions(again) == ["kept"] and not again["has_work"]
     assert files(site.srv / "shop") == content and (site.srv / "shop").stat().st_mtime_ns == modified
+
+
+@pytest.mark.parametrize(("content", "choice"), [(BACKED_UP, "fail"), ({"orders": "own"}, "keep")])
+def test_content_that_was_kept_for_one_point_has_not_survived_a_later_one(site, data, copy, content, choice):
+    time.sleep(1.1)
+    site.fill(data, {"orders": "second"})
+    later = site.back_up(data)
+    site.lose_everything()
+    path = site.fill(data, content)
+    assert actions(site.recover(copy, choice)) == ["kept"]
+
+    assert site.outcome(later) == "failed" and files(path) == content
+
+    assert site.outcome(later, "set_aside") == "replaced" and files(path) == {**BACKED_UP, "orders": "second"}
+
+
+@pytest.mark.parametrize(("content", "choice"), [(BACKED_UP, "fail"), ({"orders": "own"}, "keep")])
+def test_kept_content_continues_its_own_later_backups(site, data, copy, content, choice):
+    site.lose_everything()
+    path = site.fill(data, content)
+    site.recover(copy, choice)
+    time.sleep(1.1)
+    later = site.back_up(data)
+    write(path, {"orders": "newest"})
+    assert [site.outcome(later), site.outcome(later, "set_aside")] == ["survived", "survived"]
 
 
 def test_data_that_a_killed_run_has_not_recorded_is_work(site, data, copy, monkeypatch):

@@ -46,7 +46,7 @@ from .restore_checks import DataRestoreChecks, require_movable, require_unused, 
 from .restore_choice import RestoreChoice
 from .restore_routes import RouteRestore
 from .staged_download import StagedDownloads, disk_errors
-from .survival import DECLINED, SurvivalProofs
+from .survival import DECLINED, PROVEN, SurvivalProofs
 
 _ATTEMPTED = "restore data on this node"
 
@@ -562,8 +562,10 @@ class _DataRestore:
             if destination.download not in self._problems and destination.staging.is_in_place:
                 write(snapshot=snapshot)
             elif destination in unrecorded:
-                lacks_proof = self._choice.kept[destination.download] in ("", "chosen")
-                write(snapshot=DECLINED + snapshot if lacks_proof else "")
+                if self._choice.kept[destination.download] in ("", "chosen"):
+                    write(snapshot=DECLINED + snapshot)
+                else:  # data that has never left its node continues all its copies
+                    write(snapshot="" if given.unrecorded else PROVEN + snapshot)
                 if not self._proofs.by_record(destination):
                     _renew_ctime(location.path)
             elif self._is_undecided(destination) and read_lineage(self._volumes, location) == given.lineage:

@@ -30,6 +30,8 @@ from .download import Downloader
 
 #: In a lineage record, precedes the ID of a snapshot instead of which the user has kept other content.
 DECLINED = "declined:"
+#: Likewise, for content that had no record, but another proof for that snapshot.
+PROVEN = "proven:"
 
 
 class SurvivalProofs:
@@ -144,6 +146,8 @@ class SurvivalProofs:
         download = destination.download
         path = destination.location.path
         record = current_record(self._volumes.root, destination.location)
+        if record and record.snapshot.startswith(PROVEN) and is_backdated(self._volumes, destination.location):
+            record = None  # it says nothing of other points
         if self._records.is_same_undecided(path) or (record and record.directory in ("", identity_of(path))):
             return False
         if not self.has_original_files(destination):

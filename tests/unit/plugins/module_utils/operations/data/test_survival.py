@@ -155,11 +155,18 @@ def test_kept_content_that_is_older_than_the_backup_is_recognized_again(site, co
     assert files(site.srv / "shop") == content and (site.srv / "shop").stat().st_mtime_ns == modified
 
 
+@pytest.mark.parametrize("is_before_1_4", [False, True])
 @pytest.mark.parametrize(("content", "choice"), [(BACKED_UP, "fail"), ({"orders": "own"}, "keep")])
-def test_content_that_was_kept_for_one_point_has_not_survived_a_later_one(site, data, copy, content, choice):
+def test_content_that_was_kept_for_one_point_has_not_survived_a_later_one(
+    site, data, copy, content, choice, is_before_1_4
+):
     time.sleep(1.1)
     site.fill(data, {"orders": "second"})
     later = site.back_up(data)
+    if is_before_1_4:
+        for point in (copy, later):
+            for name in ("directories", "last_change", "route"):
+                del point["data"][0][name]
     site.lose_everything()
     path = site.fill(data, content)
     assert actions(site.recover(copy, choice)) == ["kept"]
@@ -178,6 +185,46 @@ def test_kept_content_continues_its_own_later_backups(site, data, copy, content,
     later = site.back_up(data)
     write(path, {"orders": "newest"})
     assert [site.outcome(later), site.outcome(later, "set_aside")] == ["survived", "survived"]
+
+
+@only_paths
+@pytest.mark.parametrize("is_later_first", [False, True])
+def test_a_reattached_disk_has_survived_each_point_that_is_tried(site, data, copy, is_later_first):
+    time.sleep(1.1)
+    site.fill(data, {"orders": "second"})
+    later = site.back_up(data)
+    path = site.fill(data, {"orders": "newest"})
+    site.lose_data_root()
+    points = [later, copy] if is_later_first else [copy, later]
+    assert [site.outcome(point, "set_aside") for point in points] == ["survived", "survived"]
+    assert files(path)["orders"] == "newest"
+
+
+@only_paths
+def test_an_older_snapshot_of_a_data_disk_has_survived_only_the_point_before_it(site, data, copy):
+    path = site.srv / "shop"
+    time.sleep(1.1)
+    first = (path / "orders").stat()
+    (path / "orders").write_text("second")
+    later = site.back_up(data)
+    (path / "orders").write_text("first")
+    os.utime(path / "orders", ns=(first.st_atime_ns, first.st_mtime_ns))
+    site.lose_data_root()
+    assert [site.outcome(copy), site.outcome(later)] == ["survived", "failed"]
+
+
+def test_data_that_an_early_release_left_on_its_node_has_survived_each_point_that_is_tried(site, data, copy):
+    time.sleep(1.1)
+    later = site.back_up(data)
+    path = site.fill(data, {"orders": "newest"})
+    for record in site.root.glob("**/quorate-swarm-lineage*"):
+        record.rename(site.folder / record.name)
+    for point in (copy, later):
+        for name in ("directories", "last_change", "route"):
+            del point["data"][0][name]
+    copy["data"][0]["unrecorded"] = True
+    assert [site.outcome(point, "set_aside") for point in (copy, later)] == ["survived", "survived"]
+    assert files(path)["orders"] == "newest"
 
 
 def test_data_that_a_killed_run_has_not_recorded_is_work(site, data, copy, monkeypatch):

@@ -84,7 +84,8 @@ class Site:
         assert self.ansible.stdin and self.ansible.stdout
         print(json.dumps(run), file=self.ansible.stdin, flush=True)
         status = int(self.ansible.stdout.readline())
-        self.world.read()
+        with self.world.locked():
+            self.world.read()
         self.check_answers()
         said = output.read_text(errors="replace")
         assert not DEFECT.search(LISTING.sub("", said)) or "-vvvv" in arguments, said

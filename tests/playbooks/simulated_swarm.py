@@ -42,10 +42,18 @@ class World:
     # The file
 
     @contextlib.contextmanager
-    def open(self) -> Iterator[World]:
-        """Read the world, let the caller change it, and write it; one process at a time."""
+    def locked(self) -> Iterator[None]:
+        """Keep other processes from changing the world."""
         with (self.folder / "lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
+            yield
+
+    @contextlib.contextmanager
+    def open(self) -> Iterator[World]:
+        """Read the world, let the caller change it, and write it; one process at a time."""
+        playbook = int(os.environ["ANSIBLE_PLAYBOOK_GROUP"])
+        with self.locked():
+            os.kill(playbook, 0)  # fails the task of another host that has outlived a killed run
             before = self.read().text()
             yield self
             if self.text() != before:
@@ -53,7 +61,7 @@ class World:
                 self.write()
                 if self.changes == self.kill_at:
                     # Newer versions of Ansible put the process of a task into a group of its own.
-                    for group in (int(os.environ["ANSIBLE_PLAYBOOK_GROUP"]), 0):
+                    for group in (playbook, 0):
                         os.killpg(group, signal.SIGKILL)
 
     def read(self) -> World:

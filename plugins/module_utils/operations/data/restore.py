@@ -70,7 +70,7 @@ def _is_optional(item: Download | str) -> bool:
 
 
 def _renew_ctime(path: Path) -> None:
-    """Keep adopted content that is older than its copy from looking like a disk that was rolled back since."""
+    """Set the ctime of a path to now, so that kept content that is older than its copy does not look rolled back."""
     with contextlib.suppress(OSError):  # such as a read-only file system
         status = path.stat()
         os.utime(path, ns=(status.st_atime_ns, status.st_mtime_ns))

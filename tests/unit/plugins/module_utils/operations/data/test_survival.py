@@ -97,6 +97,12 @@ def copy(site, data):
     return site.back_up(data)
 
 
+def drop_fields_of_1_4(*copies):
+    for copy in copies:
+        for name in ("directories", "last_change", "route"):
+            del copy["data"][0][name]
+
+
 only_paths = pytest.mark.parametrize("data", ["bind mount"], indirect=True)
 only_volumes = pytest.mark.parametrize("data", ["volume"], indirect=True)
 
@@ -164,9 +170,7 @@ def test_content_that_was_kept_for_one_point_has_not_survived_a_later_one(
     site.fill(data, {"orders": "second"})
     later = site.back_up(data)
     if is_before_1_4:
-        for point in (copy, later):
-            for name in ("directories", "last_change", "route"):
-                del point["data"][0][name]
+        drop_fields_of_1_4(copy, later)
     site.lose_everything()
     path = site.fill(data, content)
     assert actions(site.recover(copy, choice)) == ["kept"]
@@ -219,9 +223,7 @@ def test_data_that_an_early_release_left_on_its_node_has_survived_each_point_tha
     path = site.fill(data, {"orders": "newest"})
     for record in site.root.glob("**/quorate-swarm-lineage*"):
         record.rename(site.folder / record.name)
-    for point in (copy, later):
-        for name in ("directories", "last_change", "route"):
-            del point["data"][0][name]
+    drop_fields_of_1_4(copy, later)
     copy["data"][0]["unrecorded"] = True
     assert [site.outcome(point, "set_aside") for point in (copy, later)] == ["survived", "survived"]
     assert files(path)["orders"] == "newest"

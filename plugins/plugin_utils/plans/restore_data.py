@@ -58,8 +58,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optiona
     OptionalTargets,
     has_only_optional,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps, RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import (
     CANCEL,
     GIVE_UP,

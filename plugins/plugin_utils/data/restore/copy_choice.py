@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import ObjectName, names_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 
 _FROM = "swarm_data_from"

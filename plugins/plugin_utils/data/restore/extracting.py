@@ -19,12 +19,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
-    RestoreTarget,
     dumping_service,
     image_step,
     saved_image,
     snapshot_step,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_names import matching
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_files import RestoreFilesOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play

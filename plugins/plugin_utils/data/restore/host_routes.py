@@ -15,10 +15,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.routes import W
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import bound_path, rendered
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
-
-if t.TYPE_CHECKING:
-    from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
-    from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 
 
 @dataclasses.dataclass(frozen=True)

@@ -15,7 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.task_names import task_names
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 
 

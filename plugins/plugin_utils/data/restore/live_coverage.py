@@ -13,8 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import matching_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ATTEMPTED, LiveRestore
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning

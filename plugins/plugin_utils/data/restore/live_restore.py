@@ -42,8 +42,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.network_restore import NetworkRestore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restore_jobs import Treatment, treatment_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData

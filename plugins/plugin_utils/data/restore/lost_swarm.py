@@ -28,13 +28,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_t
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import OptionalTargets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import ContentChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.read_path import ReadPath
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
-    Environments,
-    HostSteps,
-    RestoreTarget,
-)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import Environments, HostSteps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.standalone import recreation_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play

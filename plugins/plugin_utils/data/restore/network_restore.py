@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network_storage import (
     NetworkStorage,
     network_lineage,

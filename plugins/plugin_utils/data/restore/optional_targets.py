@@ -21,8 +21,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_ch
     optional_copies_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ServiceStep
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning

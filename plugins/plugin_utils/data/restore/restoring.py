@@ -7,8 +7,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import posixpath
-import re
 import shlex
 import typing as t
 
@@ -22,7 +20,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     LocalData,
     bound_path,
     is_named,
-    rendered,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
@@ -37,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.task_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import older_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.host_routes import HostRoutes, RouteStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import UndecidedData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import (
     has_restore_command,
     restore_command,
@@ -54,25 +52,6 @@ _KEPT = {
 }
 #: The variables of services that say where their data is, by service name.
 Environments = t.Mapping[str, t.Mapping[str, str]]
-
-
-@dataclasses.dataclass(frozen=True)
-class RestoreTarget:
-    """Where a copy is restored."""
-
-    copy: Copy
-    host: str
-    source: str  #: the name of the volume there, or its path
-    is_current: bool = True  #: False if its tasks used another copy, which is restored too
-    remote: str = ""  #: of the network storage that it replaces
-    is_optional: bool = False  #: whether it is restored only if it is missing, and its failure is only a warning
-    other_content: str = "unchecked"  #: see swarm_data_restore, also for the next
-    is_unrecorded: bool = False
-    tasks: tuple[str, ...] | None = None  #: that will use it, as SERVICE.SLOT. By default, those of the copy
-
-    @property
-    def data(self) -> LocalData:
-        return LocalData(self.copy.kind, self.source)
 
 
 def image_step(point: Point, image: SavedImage) -> ImageStep:
@@ -130,22 +109,6 @@ class HostSteps:
     def has_only_optional_work(self) -> bool:
         work = [*(snapshot.optional for snapshot in self.snapshots), *(image.optional for image in self.images)]
         return bool(work) and all(work)
-
-
-def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: t.Mapping[str, str]) -> str:
-    """The name that a volume has on another node: a template may have put the node, or the service's ID, into it."""
-    source = copy.source
-    for use in copy.uses:
-        former = point.services[use.service].id
-        template = posixpath.normpath(use.template)
-        # A volume that no task used has its slot only in its name. The slot of a global task is its node's ID.
-        for slot in (*map(str, use.slots), copy.node_id, *re.findall(r"\d+", copy.source)):
-            values = {"Service.Name": use.service, "Service.ID": former, "Node.ID": copy.node_id, "Task.Slot": slot}
-            if rendered(template, {**values, "Node.Hostname": point.hostname(copy.node_id)}) == source:
-                source = rendered(template, {**values, "Node.Hostname": hostname})
-                break
-        source = source.replace(former, service_ids.get(use.service, former))
-    return source.replace(copy.node_id, node_id)
 
 
 def host_steps(

@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     PointNode,
     SavedImage,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget, name_on
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget, name_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed, with_brief

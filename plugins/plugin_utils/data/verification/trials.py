@@ -20,12 +20,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
-    RestoreTarget,
     dumping_service,
     image_of,
     image_step,
     snapshot_step,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import (
     Command,
     check_command,

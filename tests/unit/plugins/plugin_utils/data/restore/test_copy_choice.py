@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of, use
 

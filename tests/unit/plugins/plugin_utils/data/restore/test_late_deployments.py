@@ -8,7 +8,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_deployments import plan_deployments
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget, host_steps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import host_steps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, copy_of, data_play, point_of, swarm_of, use
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FIXTURES
 

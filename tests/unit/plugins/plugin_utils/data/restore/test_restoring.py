@@ -8,7 +8,8 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps, RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget, name_on
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, data_play, point_of, use
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE
 
@@ -30,7 +31,7 @@ from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE
 )
 def test_a_volume_gets_the_name_that_its_task_will_mount(template, slots, before, after):
     copy = copy_of(before, "w1", use("db", template, *slots))
-    assert restoring.name_on(point_of(copy), copy, "NODE", "new", {"db": "SERVICE"}) == after
+    assert name_on(point_of(copy), copy, "NODE", "new", {"db": "SERVICE"}) == after
 
 
 def test_two_copies_cannot_have_one_target():

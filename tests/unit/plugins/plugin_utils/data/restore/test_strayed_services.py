@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.current_co
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import DataLocator
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.left_data import copies_of_strayed_services
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint, PassedOver
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of, use
 from ansible_collections.quorate.swarm.tests.unit.task_history import History

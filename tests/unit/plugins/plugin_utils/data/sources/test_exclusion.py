@@ -10,11 +10,8 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import StandaloneWriter
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.node_steps import copy_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
-    RestoreTarget,
-    describe,
-    host_steps,
-)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import describe, host_steps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.tests.unit.data_history import History
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import (

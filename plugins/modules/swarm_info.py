@@ -680,7 +680,7 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, SETTLE
 from ..module_utils.module import run
-from ..module_utils.operations.hosts.info import report
+from ..module_utils.operations.facts.info import report
 
 GATHER = ["nodes", "services", "networks", "secrets", "configs", "disk"]
 ARGUMENTS: dict[str, t.Any] = {

@@ -112,7 +112,7 @@ from ..module_utils.argspec import DAEMON, DOCKER, WAIT
 from ..module_utils.engine.host_storage import TaskContainer
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
-from ..module_utils.operations.recovery.read_storage import read_storage, task_containers
+from ..module_utils.operations.hosts.read_storage import read_storage, task_containers
 from ..module_utils.results.storage_info import StorageInfo
 from ..module_utils.wait import watch
 

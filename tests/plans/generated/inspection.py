@@ -16,8 +16,8 @@ from soak.services import BUSYBOX
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import survey
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import info
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import read_storage
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts import info
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import read_storage
 
 #: The facts that depend on the services.
 SUBSETS = ("services", "tasks", "workloads", "volumes", "storage", "data", "applications", "task_problems")

@@ -17,7 +17,7 @@ from ...engine.storage import Policy, is_named
 from ...engine.survey import survey
 from ...module import Host
 from ...results.data_restore import ArrivalResult
-from ..recovery.read_storage import read_storage
+from ..hosts.read_storage import read_storage
 from ..recovery.unpark import Unpark
 from .cancel import stop_awaiting
 from .restore import restore_data

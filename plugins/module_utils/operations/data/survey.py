@@ -31,7 +31,7 @@ from ...engine.storage import BACKUP, bound_path
 from ...engine.stray_labels import stray_labels
 from ...results.data_info import DataInfo, ImageInfo, Replica, ServiceDataInfo, StandaloneWriter, VolumeInfo
 from ...workloads.workload import shared_storage, volumes_of
-from ..recovery.read_storage import storage_of
+from ..hosts.read_storage import storage_of
 from .mount_survey import (
     anonymous_mounts,
     bare_parents,

@@ -14,7 +14,7 @@ from ...address import host_of, split_address
 from ...errors import SwarmError
 from ...host.own_addresses import OwnAddresses, is_ip_address
 from ...module import Host
-from ..recovery import fence
+from . import fence
 
 #: Seconds for a connection that only passes a gateway.
 _TIMEOUT = 2.0

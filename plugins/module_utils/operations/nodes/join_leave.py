@@ -34,9 +34,9 @@ from ...state.facts import read_state
 from ...state.network_settings import NetworkSettings
 from ...wait import wait_for, watch
 from ...workloads.node_rules import membership
+from ..hosts import fence
 from ..hosts.engine_service import require_engine_service
 from ..hosts.startable import require_startable
-from ..recovery import fence
 from . import rejoin
 
 _NOT_A_MEMBER = Membership("absent", node_id=None, cluster_id=None, address=None)

@@ -20,10 +20,10 @@ from ...results.move import ReconnectResult
 from ...state.facts import read_state
 from ...state.relocation import point_at
 from ...wait import wait_for
+from ..hosts import fence
 from ..hosts.restart import restart_engine
 from ..hosts.standalone import start_containers
 from ..hosts.startable import require_startable
-from ..recovery import fence
 
 _ATTEMPTED = "point this worker at its managers"
 

@@ -25,7 +25,7 @@ from ...host.addresses import ENGINE_INTERFACES, HostAddress
 from ...host.daemon import has_systemd, run_checked, run_in_transient_unit
 from ...host.runner import Runner
 from ...wait import wait_for
-from ..recovery.fence import probe
+from ..hosts.fence import probe
 
 #: Seconds for which the address stays in any case, because the manager with it is only being started.
 DEFAULT_LIFETIME = 900

@@ -51,7 +51,9 @@ from ...state.relocation import raft_address, relocate
 from ...wait import wait_for
 from ...workloads.archived_servers import archived_servers
 from ..hosts.engine_service import require_engine_service
+from ..hosts.fence import SilenceMonitor, probe_all
 from ..hosts.forwarding import own_addresses
+from ..hosts.read_storage import read_storage
 from ..hosts.restart import heal_down_node
 from ..hosts.standalone import remember_containers, start_containers
 from ..hosts.startable import require_startable
@@ -60,10 +62,8 @@ from ..workloads.half_prepared import remove_half_prepared
 from ..workloads.hold import hold
 from . import grace_period, settings_file
 from .changed_settings import change_settings_temporarily, put_back
-from .fence import SilenceMonitor, probe_all
 from .lone_manager import LoneManager, other_managers
 from .park import ParkingPlan
-from .read_storage import read_storage
 from .unpark import Unpark
 
 #: The options that concern the applications.

@@ -26,10 +26,10 @@ from ...state import kept_key, node_keys
 from ...state.facts import StateFacts, check_state, read_state
 from ...state.inventory import uncommitted_facts
 from ...wait import watch
+from ..hosts.fence import probe_all
 from ..keys.own_keys import with_recovered_key
 from . import settings_file
 from .changed_settings import are_changed, put_back
-from .fence import probe_all
 from .force_new_cluster import ForceNewCluster, require_fenced
 
 _ATTEMPTED = "recover the swarm on this manager"

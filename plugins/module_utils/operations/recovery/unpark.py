@@ -29,8 +29,8 @@ from ...workloads.overrides.parking_label import GATE, PARKED, Parking
 from ...workloads.overrides.registry import without_readable
 from ...workloads.parked_service import ParkedService, SlotState, SlotStatus
 from ...workloads.workload import read_workloads
+from ..hosts.read_storage import read_storage
 from ..workloads.hold import REPORTED, release_leftovers
-from .read_storage import read_storage
 
 #: Seconds for a worker to find the managers. It took up to 25.
 _RECONNECT = 40

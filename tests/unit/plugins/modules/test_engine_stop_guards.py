@@ -12,10 +12,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon, disk
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import startable
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import fence, startable
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.restart import restart_engine
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import join_leave
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import fence, force_new_cluster
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store
 from ansible_collections.quorate.swarm.plugins.modules import swarm_engine, swarm_member, swarm_move, swarm_reconnect
 from ansible_collections.quorate.swarm.tests.unit import fake_host

@@ -17,7 +17,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import client
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import STATES
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, MissingLibrary
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import info as report
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts import info as report
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.store import RaftPosition
 from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates
 from ansible_collections.quorate.swarm.plugins.module_utils.state.certificates import Certificate

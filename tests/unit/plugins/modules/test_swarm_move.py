@@ -14,8 +14,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import fence
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import reconnect
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import fence, force_new_cluster
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.state import directory, relocation

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import model
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import is_suspect, task_problems
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.reported_errors import (
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts.reported_errors import (
     with_allocation_error,
 )
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_task

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import SchedulerNode
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.engine_setup import engine_use
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts.engine_setup import engine_use
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup, Limit
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.engine_changes import (
     EngineChange,

@@ -13,6 +13,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.fence import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import temporary_address
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.temporary_address import (
     TemporaryAddress,
@@ -20,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.tem
     remove_address,
     require_free,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.fence import Peer
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
 HOST = [

@@ -35,7 +35,7 @@ from ...module import Host
 from ...moment import seconds_of
 from ...results.info import ApplicationsInfo, LocalNetwork, PublishedPort
 from ...wait import wait_for
-from ..recovery.read_storage import read_storage
+from ..hosts.read_storage import read_storage
 
 #: Seconds after which a task for which the scheduler finds no node is given up. Four heartbeats of a returning node.
 _UNSCHEDULABLE = 2 * PROBATION

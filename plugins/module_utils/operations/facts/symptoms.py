@@ -20,7 +20,7 @@ from ...host import boot
 from ...module import Host
 from ...results.info import Crash, SymptomsInfo
 from ...workloads.workload import volumes_of
-from .task_mounts import covered_mounts, inspect_container
+from ..hosts.task_mounts import covered_mounts, inspect_container
 
 #: The status in a listing. The engine counts minutes up to an hour (docker/go-units, HumanDuration).
 _RECENT_ERROR = re.compile(r"Exited \([1-9]\d*\) .*(second|minute)")

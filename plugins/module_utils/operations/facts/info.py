@@ -62,7 +62,7 @@ from ...results.overlay import OverlayInfo
 from ...state import certificates, origin_record, rejoin_record
 from ...state.facts import StateFacts, read_state
 from ...workloads.workload import Workloads, read_workloads, shared_storage, volumes_of
-from ..recovery.read_storage import read_storage
+from ..hosts.read_storage import read_storage
 from .applications import Services, application_facts, await_probation, await_services
 from .reported_errors import engine_error, service_problems
 
@@ -199,7 +199,7 @@ def address_facts(host: Host) -> list[AddressInfo]:
 
 
 def forwarded_addresses(host: Host, found: Survey) -> list[str]:
-    from .forwarding import own_addresses
+    from ..hosts.forwarding import own_addresses
 
     local = found.local
     own = [address for node_id, address in local.remote_managers if node_id == local.node_id] if local else []
@@ -238,7 +238,7 @@ def uses_subset(engine: Engine) -> dict[str, EngineUse]:
 
 
 def overlay_subset(host: Host, found: Survey, *, timeout: float) -> OverlayInfo | None:
-    from .overlay import overlay_facts
+    from ..hosts.overlay import overlay_facts
 
     return overlay_facts(host, found, timeout=timeout)
 
@@ -250,19 +250,19 @@ def ports_subset(host: Host, found: Survey) -> PortsInfo | None:
 
 
 def start_subset(host: Host) -> list[StartProblem]:
-    from .startable import start_problems
+    from ..hosts.startable import start_problems
 
     return start_problems(host)
 
 
 def stopped_container_names(host: Host) -> list[str]:
-    from .standalone import stopped_containers
+    from ..hosts.standalone import stopped_containers
 
     return [container.name for container in stopped_containers(host)]
 
 
 def unattached_container_facts(engine: Engine) -> dict[str, str]:
-    from .standalone import unattached_containers
+    from ..hosts.standalone import unattached_containers
 
     return unattached_containers(engine)
 

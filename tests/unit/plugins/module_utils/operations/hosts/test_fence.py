@@ -20,7 +20,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import MissingLibrary
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import fence as module
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import fence as module
 
 KEY = ec.generate_private_key(ec.SECP256R1())
 #: Seconds that no probe of a test takes; one that should end by itself fails instead of hanging.

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import LocalState
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.survey import Survey
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.ports import port_facts
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts.ports import port_facts
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.probes import sample
 
 

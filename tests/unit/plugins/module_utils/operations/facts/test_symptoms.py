@@ -12,7 +12,8 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts, overlay_tcp
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import symptoms, task_mounts
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts import symptoms
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import task_mounts
 
 HOST = "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:50 / /srv rw - nfs4 store:/export rw\n"
 CONTAINER = (

@@ -19,7 +19,7 @@ from ...host import journal
 from ...module import Host
 from ...results.info import CLUSTER, GOSSIP, GOSSIP_PORT, OVERLAY, PortProbe, PortsInfo
 from ...state.facts import read_state
-from .probes import SAMPLE, connection_error, is_usable, probe_paths, sample
+from ..hosts.probes import SAMPLE, connection_error, is_usable, probe_paths, sample
 
 #: The engine probes one peer per second over UDP, and logs this when only its TCP fallback works (hashicorp/memberlist).
 _UDP_FAILED = re.compile(r"Was able to connect to (\S+) (?:over TCP but UDP|but other) probes failed")

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import voter_in_place_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import managers_of, voter_in_place_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry, EscrowResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyFacts, UnlockKeyResult
@@ -146,7 +146,7 @@ def verification_failures(
 def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> str:
     """Sort the managers into available and missing ones. Returns a problem if the operator did not list a missing one."""
     swarm = rotation.swarm
-    nodes = [node for node in swarm.view.nodes if node.role == "manager"]
+    nodes = managers_of(swarm.view.nodes)
     hosts = hosts_of(swarm.infos, nodes)
     problems = []
     remedy = "Include it in the play, or bring it back if it is down"

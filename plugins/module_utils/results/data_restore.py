@@ -14,6 +14,10 @@ from .steps import Step
 #: `survived`: it continues the backed-up data. `restored`: an earlier run has restored it. `identical`: it has all
 #: files of the copy. `chosen`: the user keeps it. Empty: no proof was asked for.
 KeptBecause = t.Literal["", "survived", "restored", "identical", "chosen"]
+#: `kept`: existing data stays. `restored`: there was none. `replaced`: existing data is set aside.
+#: `failed`: the copy cannot be restored, and nothing is put in its place.
+#: `overwritten`: it is restored in place. `postponed`: a later call restores it.
+DataAction = t.Literal["kept", "restored", "replaced", "failed", "overwritten", "postponed"]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,10 +43,7 @@ class RestoredData:
 
     kind: str
     source: str
-    #: `kept`: existing data stays. `restored`: there was none. `replaced`: existing data is set aside.
-    #: `failed`: the copy cannot be restored, and nothing is put in its place.
-    #: `overwritten`: it is restored in place. `postponed`: a later call restores it.
-    action: t.Literal["kept", "restored", "replaced", "failed", "overwritten", "postponed"]
+    action: DataAction
     set_aside: str = ""  #: the volume or path with the previous data, once it has been moved
     problem: str = ""  #: why it failed, with the remedy
     undo: str = ""  #: the ID under which the repository has the overwritten data

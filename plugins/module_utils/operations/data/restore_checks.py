@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ...data import trees
 from ...data.image_store import image_store
-from ...data.layout import Download, RestoreLayout
+from ...data.layout import Download
 from ...data.locations import Volumes, is_started, name_of, service_of
 from ...data.restore_steps import ImageStep
 from ...data.staging import Staging
@@ -24,9 +24,13 @@ from ...host.disk import require_room
 from ...module import Host
 from ...state.directory import utc_stamp
 from ...wait import watch
-from .download import Downloader, bytes_to_load, image_name
+from ..recovery.obstacles import Obstacles
+from .download import bytes_to_load, image_name, require_same_ids
 from .in_place import obstacle_of
+from .restore_images import HostImages
+from .restore_plan import DownloadPlan, PlannedDownload, RestoreContext
 
+_ATTEMPTED = "restore data on this node"
 _IMAGE_REMEDY = (
     "Start its registry, or log in to a private one with docker login as root on this host, or load the image with docker load."
     " Then run again"
@@ -38,31 +42,91 @@ _WITHOUT_ROOM = (
 
 
 class DataRestoreChecks:
-    """The checks of one run of swarm_data_restore."""
+    """The checks of one run of swarm_data_restore. The problem of a single item is noted in the plan or the images."""
 
-    def __init__(self, host: Host, volumes: Volumes, downloader: Downloader, layout: RestoreLayout) -> None:
-        self._host = host
-        self._volumes = volumes
-        self._downloader = downloader
-        self._layout = layout
+    def __init__(self, context: RestoreContext, plan: DownloadPlan, images: HostImages) -> None:
+        self._context = context
+        self._plan = plan
+        self._images = images
+        self._host = context.host
+        self._volumes = context.volumes
+        self._downloader = context.downloader
+        self._follows_download = context.params["state"] in ("saved", "moved")
         self._image_problems: dict[str, str] = {}
 
-    def users(self, stagings: t.Iterable[Staging]) -> dict[Staging, list[Json]]:
-        return users_of(self._volumes, stagings, replaces=self._host.params["existing"] == "set_aside")
+    def run(self) -> None:
+        """Raise all obstacles before anything is changed. With keep_going, an obstacle to one item fails only that item."""
+        plan = self._plan
+        self._check_optional()
+        if self._follows_download and (self._images.missing or not all(entry.overwrite for entry in plan.missing)):
+            raise Refused(_ATTEMPTED, "a download is missing, or was removed", "Run again from the beginning")
+        if plan.wanted and not self._volumes.is_engine_up:
+            names = ", ".join(str(entry.download) for entry in plan.wanted)
+            raise Refused(f"restore {names}", "the engine of this host is down", self._start_remedy())
+        obstacles = Obstacles(_ATTEMPTED)
+        obstacles.add(*self._in_use(), *self._displaced_links())
+        for entry in plan.missing:
+            obstacles.add(*unfinished_moves(entry.download, is_in_place=bool(entry.overwrite)))
+        for entry in (*plan.missing, *plan.postponed):
+            with obstacles.collect():
+                require_same_ids(entry.download.snapshot, self._volumes.root)
+        for overwrite in plan.overwrites:
+            with obstacles.collect():
+                overwrite.require_storable()
+        with obstacles.collect():
+            self._check_snapshots()
+        failed = [entry for entry in plan.entries.values() if entry.problem]
+        for entry in plan.missing:
+            try:
+                self._require_restorable(entry)
+            except Refused as error:
+                entry.problem = error
+                failed.append(entry)
+        if not self._context.params["keep_going"]:
+            obstacles.add(*self._images.problems.values())
+            obstacles.add(*(entry.problem for entry in failed if entry.problem and not entry.download.is_optional))
+        with obstacles.collect():
+            self._check_room()
+        if obstacles:
+            raise obstacles.error()
 
-    def in_use(self, stagings: t.Iterable[Staging]) -> t.Iterator[SwarmError]:
-        """An error for each location with a user that is not stopped for the restore."""
-        for staging, containers in self.users(stagings).items():
-            names = [
-                name_of(container)
-                for container in containers
-                if service_of(container) not in self._host.params["services"]
-            ]
-            if names:
+    def _check_optional(self) -> None:
+        """Give up the optional downloads rather than let them raise an obstacle of the whole host."""
+        missing = self._plan.missing
+        optional = [entry for entry in missing if entry.download.is_optional]
+        if not optional:
+            return
+        try:
+            if self._follows_download:
+                raise Refused(_ATTEMPTED, "the download is missing", "Run again")
+            if not self._volumes.is_engine_up:
+                raise Refused(_ATTEMPTED, "the engine of this host is down", "Run quorate.swarm.restore_data later")
+            if optional == missing:
+                self._downloader.repository.require_open()
+            self._require_room([entry.download for entry in missing if not entry.overwrite], [], {})
+        except SwarmError as error:
+            for entry in optional:
+                entry.problem = error
+
+    def _in_use(self) -> t.Iterator[Refused]:
+        """A refusal for each location with a user that is not stopped for the restore. A reserved one can wait."""
+        replaces = self._context.replaces
+        reserved = {part for entry in self._plan.wanted for part in entry.reserved}
+        stagings = [staging for staging in self._plan.exclusive if replaces or staging not in reserved]
+        stopped = self._context.params["services"]
+        for staging, containers in users_of(self._volumes, stagings, replaces=replaces).items():
+            if names := [name_of(container) for container in containers if service_of(container) not in stopped]:
                 remedy = "Stop these containers for the time of the restore"
                 yield Refused(f"replace {staging.location}", f"it is in use by {' '.join(names)}", remedy)
 
-    def start_remedy(self) -> str:
+    def _displaced_links(self) -> list[Refused]:
+        coming = [destination.download for destination in self._plan.unrecorded]
+        for download, entry in self._plan.entries.items():
+            if entry.decision.action not in ("keep", "leave") and not download.is_optional:
+                coming.append(download)
+        return [] if self._context.replaces else self._context.routes.obstacles(coming)
+
+    def _start_remedy(self) -> str:
         """How to start this host's engine. A restore of the swarm refuses while a former manager runs."""
         state = self._host.state.path
         if not (state / RAFT).is_dir():
@@ -74,20 +138,27 @@ class DataRestoreChecks:
             f"swarm state. Run on this host: {move} && {start}"
         )
 
-    def lost_snapshots(
-        self, downloads: t.Sequence[Download], images: t.Mapping[str, ImageStep]
-    ) -> t.Iterator[tuple[Download | str, SwarmError]]:
-        """Each download, and each image by its name, that the repository lacks. Raises CopyFailed if that does not open."""
-        wanted: list[tuple[Download | str, str, str]] = [
-            *((name, f"image {name}", image.snapshot) for name, image in images.items()),
-            *((download, str(download), download.snapshot.snapshot) for download in downloads),
-        ]
-        snapshots = [snapshot for item, what, snapshot in wanted]
-        lost = self._downloader.repository.missing_snapshots(snapshots) if wanted else set()
-        for item, what, snapshot in wanted:
+    def _check_snapshots(self) -> None:
+        """Fail each image and download that the repository lacks. Raises CopyFailed if that does not open."""
+        images = {name: image.snapshot for name, image in self._images.required.items()}
+        downloads = {entry: entry.download.snapshot.snapshot for entry in self._plan.missing}
+        snapshots = [*images.values(), *downloads.values()]
+        lost = self._downloader.repository.missing_snapshots(snapshots) if snapshots else set()
+        for name, snapshot in images.items():
             if snapshot in lost:
-                cause = f"the repository lacks {what} (snapshot {snapshot[:8]})"
-                yield item, Refused("restore data", cause, "Choose another recovery point with swarm_recovery_point")
+                self._images.fail(name, _lost(f"image {name}", snapshot))
+        for entry, snapshot in downloads.items():
+            if snapshot in lost:
+                entry.problem = _lost(str(entry.download), snapshot)
+
+    def _require_restorable(self, entry: PlannedDownload) -> None:
+        spares_logins = not (self._context.replaces or entry.download.is_optional)
+        for staging in entry.parts:
+            require_movable(staging)
+            if spares_logins and staging.location.path in self._context.login_files:
+                remedy = "Keep its content, and get what it lacks with quorate.swarm.restore_files"
+                raise Refused(f"replace {staging.location}", "Ansible needs it to log in", remedy)
+        self.require_image(entry.download, coming=self._images.missing.values())
 
     def require_image(self, download: Download, coming: t.Iterable[ImageStep]) -> None:
         """Refuse a dump whose image is not here, not among the images that will be loaded, and cannot be pulled."""
@@ -99,7 +170,22 @@ class DataRestoreChecks:
         if self._image_problems[name]:
             raise Refused(f"run the restore command for {download}", self._image_problems[name], _IMAGE_REMEDY)
 
-    def require_room(
+    def _check_room(self) -> None:
+        """Refuse what is required and does not fit. Leave out the optional images that would take its space."""
+        downloads = [entry.download for entry in self._plan.missing]
+        reused = {entry.download: entry.overwrite.reusable_bytes for entry in self._plan.missing if entry.overwrite}
+        fitting = list(self._images.required.values())
+        self._require_room(downloads, fitting, reused)
+        downloads += [entry.download for entry in self._plan.postponed]
+        for name, image in list(self._images.missing.items()):
+            if image.optional:
+                try:
+                    self._require_room(downloads, [*fitting, image], reused)
+                    fitting.append(image)
+                except Refused as error:
+                    self._images.fail(name, Refused(f"load image {name}", error.cause, "Free space, and run again"))
+
+    def _require_room(
         self, downloads: t.Sequence[Download], images: t.Sequence[ImageStep], reused: t.Mapping[Download, int]
     ) -> None:
         """Refuse a restore that would not fit on disk.
@@ -111,7 +197,7 @@ class DataRestoreChecks:
             store = image_store(self._host.engine, self._volumes.root)
             needs += [(store, bytes_to_load(image), f"image {image_name(image)}") for image in images]
         for download in downloads:
-            for destination in self._layout.requested_for(download):
+            for destination in self._context.layout.requested_for(download):
                 workspace = destination.staging.workspace
                 if destination.download is not download:
                     workspace = download.stagings[0].workspace
@@ -132,6 +218,11 @@ class DataRestoreChecks:
                 ):
                     error.remedy += _WITHOUT_ROOM
                 raise
+
+
+def _lost(what: str, snapshot: str) -> Refused:
+    cause = f"the repository lacks {what} (snapshot {snapshot[:8]})"
+    return Refused("restore data", cause, "Choose another recovery point with swarm_recovery_point")
 
 
 def unfinished_moves(download: Download, *, is_in_place: bool) -> t.Iterator[Refused]:

@@ -1,0 +1,86 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Give the engine of this host the saved images that it lacks."""
+
+from __future__ import annotations
+
+from ...data.restore_steps import ImageStep, parse_images
+from ...errors import CopyFailed, SwarmError
+from .download import images_by_name
+from .restore_plan import DownloadPlan, RestoreContext
+
+
+class HostImages:
+    """The images of one run of swarm_data_restore, by name. Only load() changes anything.
+
+    Attributes:
+        missing: Those that the engine lacks. One that fails is taken out.
+        problems: Why an image has failed.
+    """
+
+    def __init__(self, context: RestoreContext, plan: DownloadPlan) -> None:
+        self._context = context
+        self._downloader = context.downloader
+        self._named = images_by_name(parse_images(context.params["images"])) if context.volumes.is_engine_up else {}
+        #: Why an image of another architecture is left out. Swarm may still pull it, with the service's login.
+        self._foreign: dict[str, str] = {}
+        self.missing: dict[str, ImageStep] = {}
+        self.problems: dict[str, SwarmError] = {}
+        # A dump needs the very image that has made it, whichever image has its tag by now.
+        of_dumps = {entry.download.snapshot.image for entry in (*plan.missing, *plan.postponed)}
+        for name, image in self._named.items():
+            if image.optional and context.params["state"] in ("saved", "moved"):
+                continue
+            if self._downloader.lacks(image) or (image.id in of_dumps and not self._downloader.present_id(image)):
+                self._add(name, image)
+
+    def _add(self, name: str, image: ImageStep) -> None:
+        obstacle = self._downloader.architecture_obstacle(image)
+        if obstacle is None:
+            self.missing[name] = image
+        elif image.optional or self._context.params["keep_going"]:
+            self._foreign[name] = str(obstacle)
+        else:
+            self.problems[name] = obstacle
+
+    @property
+    def required(self) -> dict[str, ImageStep]:
+        return {name: image for name, image in self.missing.items() if not image.optional}
+
+    def fail(self, name: str, error: SwarmError) -> None:
+        self.problems[name] = error
+        del self.missing[name]
+
+    def load(self) -> None:
+        for name, image in list(self.missing.items()):
+            try:
+                with self._context.host.steps.step(f"load image {name}"):
+                    self._downloader.load(image)
+            except SwarmError as error:
+                if not image.optional:
+                    if not isinstance(error, CopyFailed):
+                        raise
+                    self._context.tolerate(error)
+                self.fail(name, error)
+
+    def failed(self, *, optional: bool = False) -> dict[str, str]:
+        """Problems by image name: failed loads, and images whose local ID differs from the ID that services use."""
+        problems = {}
+        for name, image in self._named.items():
+            if image.optional != optional:
+                continue
+            if problem := self.problems.get(name) or self._downloader.renamed_problem(image):
+                problems[name] = str(problem)
+        return problems
+
+    def skipped(self) -> dict[str, str]:
+        """The problems that fail nothing. In a running swarm, another image under a saved tag is an ordinary update."""
+        problems = {**self.failed(optional=True), **self._foreign}
+        for name, image in () if self._context.replaces else self._named.items():
+            if not image.optional and (tag := self._downloader.taken_tag(image)):
+                problems[name] = (
+                    f"{tag} is not known to be the saved image here, and is NOT replaced. To get the saved one, run "
+                    f"'docker tag {tag} {tag}-replaced && docker rmi {tag}' on that host, repeat this run, and restart its services"
+                )
+        return problems

@@ -142,3 +142,51 @@ def test_no_key_is_made_that_the_escrow_cannot_take(tmp_path, monkeypatch, key, 
     assert (key_of(site), copies_of(site)) == (key, [])
     assert "it is read-only" in failures
     assert "before a manager restarts" not in failures
+
+
+def rotated_by_hand_and_locked(tmp_path):
+    """The escrow lacks the current key, and m3 has restarted."""
+    site = swarm_with(tmp_path, KEY)
+    site.world.swarms[RED]["key"] = new_key(KEY, 99)
+    site.world.stop("m3")
+    site.world.start("m3")
+    return site
+
+
+@pytest.mark.parametrize(
+    "options", [{"policy": "never"}, {"policy": "never", "autolock": "enabled"}, {"autolock": "enabled"}]
+)
+def test_a_quorum_is_enough_to_store_the_key_that_unlocks_a_manager(tmp_path, options):
+    site = rotated_by_hand_and_locked(tmp_path)
+    current = key_of(site)
+    escrow = {"swarm_escrow_file": str(site.controller / "escrow.yml")}
+    assert "rotate_unlock_key_policy=never" in str(Run(site.world, "unlock", escrow).failures)
+
+    stored = Rotating(site, **options)
+    assert (stored.failures, sorted(stored.keys_in_use)) == ({}, sorted([current, KEY]))
+    assert not Run(site.world, "unlock", escrow).failures
+    assert not site.world.hosts["m3"]["locked"]
+    assert Rotating(site, **options).keys_in_use == [current]
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {},
+        {"policy": "older_than"},
+        {"policy": "always", "autolock": "enabled"},
+        {"policy": "never", "autolock": "disabled"},
+    ],
+)
+def test_a_change_of_the_key_still_needs_every_manager(tmp_path, options):
+    site = rotated_by_hand_and_locked(tmp_path)
+    current = key_of(site)
+    assert "rotate_unlock_key_missing_managers" in str(Rotating(site, **options).failures)
+    assert key_of(site) == current
+
+
+def test_switching_autolock_on_still_needs_every_manager(tmp_path):
+    site = swarm_with(tmp_path, "")
+    site.world.stop("m3")
+    assert "rotate_unlock_key_missing_managers" in str(Rotating(site, policy="never", autolock="enabled").failures)
+    assert key_of(site) == ""

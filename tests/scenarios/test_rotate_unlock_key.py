@@ -136,7 +136,7 @@ def rotate_with_a_manager_down(lab: Lab, playbook: RunPlaybook, escrow: Escrow) 
 
     run = rotate(lab, playbook, escrow, missing_managers=["m3"])
     (new, old), dummy = keys(escrow)
-    assert re.match(f"the key was rotated from {old} to {new}; .*WARNING: m3 .* needs {old} from the escrow", told(run))
+    assert re.match(f"the key was rotated from {old} to {new}; .*WARNING: m3 .* need {old} from the escrow", told(run))
     only_the_newest_opens(lab, escrow, ("m1", "m2"))
     assert escrow.opened_by(lab.hosts["m3"]) == [old]
 
@@ -171,6 +171,30 @@ def test_rotation(lab: Lab, playbook: RunPlaybook, escrow: Escrow) -> None:
     assert not run.has_changed
     run = rotate(lab, playbook, escrow, policy="older_than", older_than=0)
     assert re.match(f"the key was rotated from {FINGERPRINT} to {FINGERPRINT}; ", told(run))
+    only_the_newest_opens(lab, escrow)
+
+
+def test_a_manager_that_restarts_after_a_rotation_by_hand_is_unlocked(
+    lab: Lab, playbook: RunPlaybook, escrow: Escrow
+) -> None:
+    def paste(run: AnsibleRun) -> AnsibleRun:
+        name, options = re.findall(r"ansible-playbook -i .*? quorate\.swarm\.(\w+)((?: -e \w+=\w+)*)", run.stdout)[-1]
+        return playbook(lab, name, escrow.configuration, [*escrow.args, *options.split()])
+
+    hold_the_current_key(lab, playbook, escrow)
+    lab.hosts["m1"].run("docker swarm unlock-key --rotate >/dev/null")
+    by_hand = current_key(lab)
+    wait_until(lambda: not escrow.opened_by(lab.hosts["m3"]), timeout=60, what="the new key on m3")
+    lab.hosts["m3"].run("systemctl restart docker.service")
+    wait_until(lambda: is_unreachable(lab.hosts["m1"], "m3"), timeout=60, what="m3 unreachable")
+
+    refused = playbook(lab, "unlock", escrow.configuration, escrow.args, check_rc=False)
+    assert (refused.rc, state(lab.hosts["m3"])) == (2, "locked")
+    stored = paste(refused)
+    assert (current_key(lab), keys(escrow)[1]) == (by_hand, [])
+    paste(stored)
+    assert state(lab.hosts["m3"]) == "active"
+    wait_until_healthy(lab.hosts["m1"])
     only_the_newest_opens(lab, escrow)
 
 
@@ -397,7 +421,7 @@ def test_autolock_is_switched_off_while_a_manager_is_down_and_on_again(
     (last,), dummy = keys(escrow)
     run = rotate(lab, playbook, escrow, autolock="disabled", missing_managers=["m3"])
     assert re.match(
-        f"autolock was switched off; the last key was {last}; .*WARNING: m3 .* needs {last} from", told(run)
+        f"autolock was switched off; the last key was {last}; .*WARNING: m3 .* need {last} from", told(run)
     )
     assert current_key(lab) == ""
     assert keys(escrow)[0] == [last]

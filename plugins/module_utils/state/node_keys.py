@@ -153,7 +153,7 @@ def fitting_key(
         f"the swarm is autolocked, and {offered}; this manager needs the key of kek-version {node_key.kek_version}",
         f"Add the key with fingerprint {wanted} to unlock_keys"
         if wanted
-        else "Add the key that was current when this manager was last connected, which may predate the last rotation",
+        else "Add the key that was current when this manager was last connected: the swarm's key, or an earlier one",
         fingerprints=tried,
         fingerprint=wanted,
         kek_version=node_key.kek_version,

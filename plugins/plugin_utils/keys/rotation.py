@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of, swarms_of
 
+STORE_KEY = "ansible-playbook quorate.swarm.rotate_unlock_key -e rotate_unlock_key_policy=never"
 _NO_RESULT = Outcome(UnlockKeyResult, NO_ANSWER)
 
 
@@ -71,15 +72,14 @@ class Rotation:
         state = f"opens with {self.current} alone" if self.current else "is not sealed"
         verified = f"the key file of {', '.join(self.hosts)} {state}"
         older = " and ".join(self.older)
-        if older and self.missing:
-            return prefixed(
-                f"{verified}; ",
-                warning(
-                    f"{', '.join(self.missing)} did not take part, and needs {older} from the escrow "
-                    "to come back; run this again afterwards"
-                ),
-            )
-        return f"{verified}; {older} retired" if older else verified
+        if not self.missing:
+            return f"{verified}; {older} retired" if older else verified
+        absence = f"{', '.join(self.missing)} did not take part"
+        if older:
+            absence += f", and may need {older} from the escrow to come back; run this again afterwards"
+        if any(info.state == "locked" for info in self.swarm.infos.values()):
+            absence += ". To unlock: ansible-playbook quorate.swarm.unlock"
+        return prefixed(f"{verified}; ", warning(absence))
 
 
 def new_rotations(infos: HostInfos, options_of: t.Callable[[Swarm], RotateUnlockKeyOptions]) -> list[Rotation]:
@@ -89,7 +89,7 @@ def new_rotations(infos: HostInfos, options_of: t.Callable[[Swarm], RotateUnlock
         options = options_of(swarm)
         if not options.only or swarm.cluster_id in options.only:
             rotation = Rotation(swarm)
-            rotation.problem = swarm.problem or _select_managers(rotation, options.missing_managers)
+            rotation.problem = swarm.problem or _select_managers(rotation, options)
             rotations.append(rotation)
     return rotations
 
@@ -143,8 +143,17 @@ def verification_failures(
     return reasons
 
 
-def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> str:
-    """Sort the managers into available and missing ones. Returns a problem if the operator did not list a missing one."""
+def _may_change_key(options: RotateUnlockKeyOptions, swarm: Swarm) -> bool:
+    """Whether the run may do more than store the current key."""
+    cluster = swarm.view.facts.cluster
+    is_on = bool(cluster and cluster.autolock)
+    if options.only or options.autolock == ("disabled" if is_on else "enabled") or cluster is None:
+        return True
+    return options.policy != "never" and (options.policy, options.autolock) != ("auto", "enabled")
+
+
+def _select_managers(rotation: Rotation, options: RotateUnlockKeyOptions) -> str:
+    """Sort the managers into available and missing ones. Returns a problem if an unlisted one could miss a change."""
     swarm = rotation.swarm
     nodes = managers_of(swarm.view.nodes)
     hosts = hosts_of(swarm.infos, nodes)
@@ -157,7 +166,7 @@ def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> st
             rotation.hosts.append(host)
             continue
         rotation.missing.append(node.name)
-        if {node.id, node.hostname, *node.places, *info.aliases}.isdisjoint(allowed_missing):
+        if {node.id, node.hostname, *node.places, *info.aliases}.isdisjoint(options.missing_managers):
             if not host and voter_in_place_of(node, nodes):
                 problems.append(f"manager {node.name}: another manager answers at its raft address")
                 remedy = "Run quorate.swarm.health, which prints how to remove a stale entry"
@@ -167,7 +176,7 @@ def _select_managers(rotation: Rotation, allowed_missing: t.Sequence[str]) -> st
             if host:
                 remedy = "Bring it back or unlock it first"
     rotation.hosts.sort()
-    if not problems:
+    if not problems or not _may_change_key(options, swarm):
         return ""
     return (
         f"{'; '.join(problems)}. {remedy}. To rotate without it, name it in "

@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact imp
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import STORE_KEY
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import (
     HostInfo,
@@ -222,7 +223,7 @@ def report(play: Play) -> Plan:
         prefixed(f"host {host}: ", note) for host in sorted(play.infos) for note in _describe_completion(play, host)
     ]
     for swarm in swarms:
-        lines += _key_advice(swarm)
+        lines += _key_advice(swarm, has_escrow=play.for_hosts(swarm.managers).has_escrow)
     holds = hold_report(play)
     lines += [*holds.lines, *(failed(failure) for failure in holds.failures)]
     if not swarms:
@@ -353,23 +354,23 @@ def _describe_swarm(swarm: SwarmStatus, *, check: bool) -> str:
     return failed(failure)
 
 
-def _key_advice(swarm: SwarmStatus) -> list[str]:
+def _key_advice(swarm: SwarmStatus, *, has_escrow: bool) -> list[str]:
     """Say where the unlock key can still be read. The engine gives it out only while there is a quorum."""
     locked = [host for host, status in sorted(swarm.managers.items()) if status.lacks_key]
     if not locked:
         return []
-    if swarm.has_leader:
-        where = f"The swarm still has its current key: run docker swarm unlock-key on {swarm.with_quorum[0]}"
+    save = "save the key, and run again with it in swarm_unlock_keys"
+    if swarm.has_leader and has_escrow:
+        advice = f"The swarm still has its current key. Store it, and unlock again: {STORE_KEY}"
+    elif swarm.has_leader:
+        advice = f"The swarm still has its current key: run docker swarm unlock-key on {swarm.with_quorum[0]}, {save}"
     elif swarm.unseen and swarm.can_have_quorum:
-        where = f"If the other managers have a quorum, run docker swarm unlock-key on {' or '.join(swarm.left_out[:3])}"
+        others = " or ".join(swarm.left_out[:3])
+        advice = f"If the other managers have a quorum, run docker swarm unlock-key on {others}, {save}"
     else:
         return []
-    return [
-        failed(
-            f"no key for {', '.join(locked)}. {where}, save the key, and run again with it in swarm_unlock_keys. "
-            "Do not restart another manager before the key is saved: without a quorum, it cannot be read"
-        )
-    ]
+    caution = "Do not restart another manager before the key is saved: without a quorum, it cannot be read"
+    return [failed(f"no key for {', '.join(locked)}. {caution}. {advice}")]
 
 
 def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leader: bool) -> str:

@@ -49,6 +49,7 @@ argument_specs:
         description:
           - Unavailable managers that should not block the rotation. Their old key stays marked as needed until a later
             run verifies that they have the new key.
+          - A run that only stores the current key needs a quorum, and no such list.
           - Name them as inventory hosts, host names, addresses or node IDs.
         type: list
         elements: str

@@ -2,6 +2,7 @@
 - name: Check the play and the options
   ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
 
+# The steps are in roles/swarm/tasks/rotate.yml, because other roles rotate the key too.
 - name: Rotate the key of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.swarm

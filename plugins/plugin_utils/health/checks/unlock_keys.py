@@ -8,6 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import STORE_KEY
 
 
 def check_escrowed(context: Context) -> Findings:
@@ -23,8 +24,7 @@ def check_escrowed(context: Context) -> Findings:
         yield Finding("unlock_key_unchecked", "warning", what, remedy="Fix this, then run again")
     elif key.current_entry is None:
         what = f"the current unlock key {key.unlock_key_fingerprint} is not in the escrow: managers that restart may stay locked"
-        remedy = "Store it: ansible-playbook quorate.swarm.rotate_unlock_key -e rotate_unlock_key_policy=never"
-        yield Finding("unlock_key_not_in_escrow", "error", what, remedy=remedy)
+        yield Finding("unlock_key_not_in_escrow", "error", what, remedy=f"Store it: {STORE_KEY}")
 
 
 def check_age(context: Context) -> Findings:

@@ -37,7 +37,7 @@ REWORDED = {
     "the host cannot be reached": "the host did not answer",
     ", ready) with it": ") in state ready with it",
     ", down) with it": ") in state down with it",
-    "was not there and needs": "did not take part, and needs",
+    "was not there and needs": "did not take part, and may need",
     "to come back, which stays in the escrow; run this again then": "from the escrow to come back; run this again afterwards",
     "No permission.": "No permission",
     "tells another key": "reports a different key",

@@ -192,7 +192,7 @@ def test_an_old_key_is_kept_for_a_manager_that_is_away() -> None:
     begun = rotated(infos=fleet(WITHOUT_M3, m3=UNREACHABLE), missing_managers=["m3"])
     assert rotation.retire(begun).steps == {}
     (line,) = rotation.report(begun).lines
-    assert f"WARNING: m3 (id-m3) did not take part, and needs {OLD} from the escrow to come back" in line
+    assert f"WARNING: m3 (id-m3) did not take part, and may need {OLD} from the escrow to come back" in line
 
 
 def test_all_older_keys_are_retired_together() -> None:

@@ -12,7 +12,8 @@ version_added: 0.1.0
 description:
   - Swarm does not move running tasks, so a drained, restarted or new node stays empty until services are updated. This module
     finds the services whose spread differs from what the scheduler would choose now, and rebalances them.
-  - Even services, global services and jobs are never changed.
+  - A service that is even in itself moves if that takes a task to a node with at least two tasks fewer in total. If the update
+    would stop all its tasks at once, as with one replica, O(services) must have its exact name. Global services and jobs never move.
   - An uneven service with local data is skipped. If O(services) has its exact name, the module fails before any change.
   - Services are updated one at a time, each until its tasks run. The module stops if an update is paused or rolled back.
   - It fails while a node is neither ready nor down, because the state of that node's tasks is unknown.
@@ -100,6 +101,7 @@ services:
       description:
         - V(even) - nothing to do.
         - V(uneven) - fewer than O(minimum_moves) tasks are misplaced.
+        - V(crowded) - skipped, although it would relieve a node, because that needs its exact name and O(method=force_update).
         - V(rebalanced) - the tasks were redistributed, or would be in check mode.
         - V(still_uneven) - the tasks were restarted, but the scheduler placed them unevenly again.
         - V(failed) - the run stopped here, see RV(services[].reason).
@@ -124,6 +126,11 @@ unmatched_labels:
   returned: success
   type: list
   elements: str
+underused_nodes:
+  description: The total number of tasks by host name, on the nodes to which the V(crowded) services would move.
+  returned: success
+  type: dict
+  version_added: 1.5.0
 error:
   description: Kind of the error, such as V(update_failed), V(timed_out), V(refused), V(unsettled) or V(quorum_lost).
   returned: failure
@@ -167,7 +174,7 @@ def rebalance(host: Host) -> RebalanceResult:
             after={service.name: service.after or "unknown" for service in services},
         )
         host.report(RebalanceResult(operation.changed, services, diff=diff))
-    return RebalanceResult(operation.changed, services, operation.unmatched_labels, diff)
+    return RebalanceResult(operation.changed, services, operation.unmatched_labels, diff, operation.underused_nodes)
 
 
 def main() -> None:

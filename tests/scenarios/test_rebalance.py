@@ -193,3 +193,35 @@ def test_the_scale_method_keeps_the_replicas_running_and_survives_a_kill(lab: La
     assert spec(lab, "web") == spec_before
     again = module(lab, "m1", "swarm_rebalance", services=["web"], method="scale")
     assert (again["changed"], outcomes(again)) == (False, {"web": "even"})
+
+
+def test_services_with_one_task_move_only_by_the_printed_command(lab: Lab, playbook: RunPlaybook) -> None:
+    manager = lab.hosts["m1"]
+    manager.run("docker service rm $(docker service ls --quiet)")
+    for node in ("m1", "w1"):
+        manager.docker("node", "update", "--availability", "pause", node)
+    singles = ["admin", "auth", "mail", "search"]
+    for name in singles:
+        create_service(manager, name, "--update-monitor", "1s")
+    manager.docker("node", "update", "--availability", "active", "m1")
+    create_service(manager, "pair", "--replicas", "2", "--update-monitor", "1s")
+    manager.docker("node", "update", "--availability", "active", "w1")
+
+    def load() -> list[int]:
+        counts = [held(lab, name) for name in (*singles, "pair")]
+        return [sum(count[node] for count in counts) for node in ("m1", "w1", "w2")]
+
+    assert load() == [1, 0, 5]
+    before = identities(lab, *singles)
+    run = playbook(lab, "rebalance", {"rebalance_services": "*"})
+    assert (load(), identities(lab, *singles)) == ([1, 1, 4], before)
+
+    (option,) = set(
+        re.findall(r"short outage: .* quorate\.swarm\.rebalance -e (rebalance_services=[\w,]+)", run.stdout)
+    )
+    playbook(lab, "rebalance", args=["-e", option])
+    assert (load(), len(before & identities(lab, *singles))) == ([2, 2, 2], 2)
+
+    after = identities(lab, *singles, "pair")
+    run = playbook(lab, "rebalance", {"rebalance_services": ["*", *singles]})
+    assert (identities(lab, *singles, "pair"), "short outage" in run.stdout) == (after, False)

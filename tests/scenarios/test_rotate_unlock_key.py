@@ -420,9 +420,7 @@ def test_autolock_is_switched_off_while_a_manager_is_down_and_on_again(
     wait_until(lambda: is_unreachable(lab.hosts["m1"], "m3"), timeout=60, what="m3 unreachable")
     (last,), dummy = keys(escrow)
     run = rotate(lab, playbook, escrow, autolock="disabled", missing_managers=["m3"])
-    assert re.match(
-        f"autolock was switched off; the last key was {last}; .*WARNING: m3 .* need {last} from", told(run)
-    )
+    assert re.match(f"autolock was switched off; the last key was {last}; .*WARNING: m3 .* need {last} from", told(run))
     assert current_key(lab) == ""
     assert keys(escrow)[0] == [last]
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import copy
 import json
 from typing import Any
@@ -129,10 +130,12 @@ class FakeServices:
             for node in self.swarm.nodes.values()
             if node["Status"]["State"] == "ready" and node["Spec"]["Availability"] == "active"
         ]
+        load = collections.Counter(task["NodeID"] for task in self.tasks)
         self.tasks.append(
             api_task(
                 service["Spec"]["Name"],
-                self.favourite or min(nodes, key=lambda node: self._count(service, node))[3:],
+                # The order of nodeLess in moby/swarmkit manager/scheduler/scheduler.go.
+                self.favourite or min(nodes, key=lambda node: (self._count(service, node), load[node]))[3:],
                 slot=self._serial,
                 state="preparing" if self.stuck else "running",
                 error=self.failing,

@@ -33,9 +33,10 @@ class BalanceDiff:
 
 @dataclasses.dataclass(frozen=True)
 class RebalanceResult:
-    """A failed run returns the services that it had reached, if any, and no `unmatched_labels`."""
+    """A failed run returns the services that it had reached, if any, and only their `diff`."""
 
     changed: bool = False
     services: list[ServiceBalance] = dataclasses.field(default_factory=list)
     unmatched_labels: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     diff: BalanceDiff | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    underused_nodes: dict[str, int] | None = dataclasses.field(default=None, metadata=OMIT_NONE)

@@ -48,12 +48,29 @@ def even_spread(
     return {node: now[path[-1]] for node, path in paths.items()}
 
 
+def _shift_to_lighter_nodes(
+    even: t.Mapping[str, int], room: t.Mapping[str, int], others: t.Counter[str]
+) -> dict[str, int]:
+    """Move tasks of an even spread to the nodes with fewer tasks of `others`, as long as the spread stays even.
+
+    Between nodes with as many tasks of a service, the total decides (moby/swarmkit manager/scheduler, nodeLess).
+    """
+    wanted = dict(even)
+    lightest_first = sorted(wanted, key=lambda node: others[node])
+    for source in reversed(lightest_first):
+        for target in lightest_first:
+            if others[target] < others[source] and wanted[target] + 1 == wanted[source] <= room[target]:
+                wanted[source] -= 1
+                wanted[target] += 1
+    return wanted
+
+
 @dataclasses.dataclass(frozen=True)
 class Spread:
     """How the tasks of a service are spread.
 
     Attributes:
-        verdict: `even`, `uneven`, or why there is no verdict, as swarm_rebalance returns it.
+        verdict: `even`, `uneven`, `crowded`, or why there is no verdict, as swarm_rebalance returns it.
         reason: An explanation for messages.
         current: Tasks on each node by node ID.
         wanted: Tasks on each node if they were spread evenly. Those on a paused node stay there.
@@ -67,8 +84,13 @@ class Spread:
     moves: int = 0
 
 
-def judge(service: Json, places: t.Sequence[SchedulerNode], tasks: t.Sequence[Task]) -> Spread:
-    """Decide whether a service is spread evenly. `tasks` has the tasks of all services."""
+def judge(
+    service: Json, places: t.Sequence[SchedulerNode], tasks: t.Sequence[Task], *, by_load: bool = False
+) -> Spread:
+    """Decide whether a service is spread evenly. `tasks` has the tasks of all services.
+
+    With `by_load`, an even service is `crowded` if a forced update would move a task to a node with at least two tasks fewer.
+    """
     template: Json = service["Spec"]["TaskTemplate"]
     mode: Json = service["Spec"].get("Mode") or {}
     replicas = (mode.get("Replicated") or {}).get("Replicas") or 0
@@ -102,5 +124,27 @@ def judge(service: Json, places: t.Sequence[SchedulerNode], tasks: t.Sequence[Ta
     if sum(even.values()) < sum(movable.values()):
         cause = f"there is room for {sum(even.values())} of its {sum(movable.values())} tasks"
         return Spread("not_judged", cause, current, current)
-    moves = sum(max(0, count - even[node]) for node, count in movable.items())
-    return Spread("uneven" if moves else "even", "", current, {**current, **even}, moves)
+    wanted = even
+    # The scheduler chooses between equal branches by chance. With start-first, it also counts the tasks that will stop.
+    starts_first = (service["Spec"].get("UpdateConfig") or {}).get("Order") == "start-first"
+    is_predictable = len({tuple(branches[node]) for node in room}) == 1 and (replicas == 1 or not starts_first)
+    if by_load and is_predictable and movable == current:
+        wanted = _shift_to_lighter_nodes(even, room, load_of(tasks) - current)
+    is_uneven = replicas > 1 and any(count > even[node] for node, count in movable.items())
+    moves = sum(max(0, count - (even if is_uneven else wanted)[node]) for node, count in movable.items())
+    verdict = "uneven" if is_uneven else "crowded"
+    return Spread(verdict if moves else "even", "", current, {**current, **wanted}, moves)
+
+
+def load_of(tasks: t.Iterable[Task]) -> t.Counter[str]:
+    """Count the tasks on each node, as the scheduler does."""
+    return collections.Counter(task.node_id for task in tasks if is_active(task))
+
+
+def after_moves(tasks: t.Iterable[Task], service_id: str, spread: Spread) -> list[Task]:
+    """Return the tasks as they would be with the wanted spread of one service."""
+    nodes = list(collections.Counter(spread.wanted).elements())
+    return [
+        dataclasses.replace(task, node_id=nodes.pop()) if task.service_id == service_id and is_active(task) else task
+        for task in tasks
+    ]

@@ -6,13 +6,16 @@
 from __future__ import annotations
 
 import dataclasses
+import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rebalance import RebalanceOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -77,9 +80,32 @@ def move_request(play: Play) -> MoveRequest:
 def report(play: Play) -> Plan:
     """Report the outcome for the services of each swarm."""
     outcomes = {host: with_progress(outcome) for host, outcome in play.outcomes("outcome", RebalanceResult).items()}
-    summary = report_swarms(play.infos, list(_swarms(play)), outcomes, summarize)
+    swarms = list(_swarms(play))
+    summary = report_swarms(play.infos, swarms, outcomes, summarize)
     report_blank_managers(summary, play, play.hosts)
+    for swarm in swarms:
+        result = outcomes[swarm.host].value if swarm.host in outcomes else None
+        if result and result.underused_nodes:
+            summary.closing_warnings.append(_crowding_warning(play.for_hosts(swarm.infos), swarm, result))
     return summary
+
+
+def _crowding_warning(play: Play, swarm: Swarm, result: RebalanceResult) -> str:
+    """Name the nodes that stay underused, and the command that moves services there."""
+    nodes = [
+        f"{node} keeps fewer tasks than other nodes" if count else f"{node} stays empty"
+        for node, count in sorted((result.underused_nodes or {}).items())
+    ]
+    names = [service.name for service in result.services if service.outcome == "crowded"]
+    options = ["-e", f"rebalance_services={','.join(names)}"]
+    if play.options_for(RebalanceOptions).method != "force_update":
+        options += ["-e", "rebalance_method=force_update"]
+    if not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(swarm.infos):  # others may lack the names
+        options += ["--limit", ",".join(swarm.infos)]
+    return warning(
+        f"swarm {swarm.cluster_id}: {abridged(nodes)}. Changing that restarts {abridged(names)}, and a service with one task is "
+        f"down until its new task runs. To accept that short outage: ansible-playbook quorate.swarm.rebalance {shlex.join(options)}"
+    )
 
 
 def with_progress(outcome: Outcome[RebalanceResult]) -> Outcome[RebalanceResult]:

@@ -23,6 +23,7 @@ argument_specs:
         description:
           - Services to rebalance, by name or ID, with V(*) as a wildcard. V(*) alone selects all. They must exist in
             every swarm of the play.
+          - A service with one task moves only if this list has its exact name, because that causes a short outage.
         type: list
         elements: str
         default: []

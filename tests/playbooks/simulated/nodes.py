@@ -84,4 +84,4 @@ def swarm_rebalance(call: Call) -> Json:
         )
         for name in chosen
     ]
-    return encode(RebalanceResult(bool(moved), services, unmatched_labels=call.options["labels"]))
+    return encode(RebalanceResult(bool(moved), services, unmatched_labels=call.options["labels"], underused_nodes={}))

@@ -28,7 +28,7 @@ from ...workloads.impact import Event, Fate, Impact, impact_of
 from ...workloads.overrides.placing_label import PLACING
 from ...workloads.overrides.registry import overrides_of
 from ...workloads.overrides.scaled_label import SCALED, scaled_back, scaled_up
-from ...workloads.spread import Spread, judge
+from ...workloads.spread import Spread, after_moves, judge, load_of
 from ...workloads.workload import read_workloads
 from .hold import force_updated
 
@@ -75,6 +75,11 @@ def _is_left_scaled_up(spec: Json) -> bool:
     """Whether to undo the scale-up of an interrupted run. Raises Refused for an unreadable label."""
     overrides = overrides_of(spec)
     return SCALED in overrides and PLACING not in overrides and scaled_back(spec) != spec
+
+
+def _stops_all_tasks(spec: Json) -> bool:
+    """Whether an update replaces all tasks of a service at once. A parallelism of 0 has no limit."""
+    return not 0 < (spec.get("UpdateConfig") or {}).get("Parallelism", 1) < replicas_of(spec)
 
 
 def stall_timeout(spec: Json, wait_timeout: float) -> float:
@@ -146,6 +151,7 @@ class Rebalance:
     Attributes:
         results: What became of each service so far; also there when the run fails.
         unmatched_labels: The requested labels that no service has.
+        underused_nodes: The number of tasks on each node that the crowded services would move to.
         changed: Whether anything was changed, or in check mode would be.
     """
 
@@ -153,8 +159,10 @@ class Rebalance:
         self._host = host
         self._engine = host.engine
         self._params = host.params
+        self._tasks: list[Task] = []  # those of the swarm, after the moves that are only foreseen
         self.results: list[ServiceBalance] = []
         self.unmatched_labels: list[str] = []
+        self.underused_nodes: dict[str, int] = {}
         self.changed = False
 
     def run(self) -> None:
@@ -178,6 +186,45 @@ class Rebalance:
             if service["ID"] in left_scaled_up:
                 self._undo_scale_up(service["ID"], service["Spec"]["Name"])
             self._rebalance_service(service["ID"], service["Spec"]["Name"])
+        if self._params["method"] == "force_update":  # scaling back removes any task of an even service
+            interrupted = {service["ID"] for service in chosen if _stops_all_tasks(service["Spec"])}
+            allowed = [entry for entry in self.results if entry.id in named or entry.id not in interrupted]
+            self._relieve_nodes(sorted(allowed, key=lambda entry: entry.id in interrupted))
+        self._note_crowded_services()
+
+    def _relieve_nodes(self, entries: t.Sequence[ServiceBalance]) -> None:
+        """Move crowded services without local data. One move can make room for another, and each evens out the load."""
+        has_moved = True
+        while has_moved:
+            has_moved = False
+            for entry in entries:
+                if self._is_crowded(entry) and not self._local_data(entry.id):
+                    self._move(entry, self._judge(entry.id))
+                    has_moved = True
+
+    def _note_crowded_services(self) -> None:
+        """Mark as many of the remaining services as would have to move, first those without local data."""
+        load = load_of(self._tasks)
+        entries = [entry for entry in self.results if entry.outcome == "even" and self._is_crowded(entry)]
+        for entry in sorted(entries, key=lambda entry: bool(self._local_data(entry.id))):
+            if not self._is_crowded(entry):
+                continue
+            spread = self._judge(entry.id)
+            self._tasks = after_moves(self._tasks, entry.id, spread)
+            entry.moves = spread.moves
+            if where := self._local_data(entry.id):
+                entry.outcome = "local_data"
+                entry.reason = f"{where}. To relieve that node, use quorate.swarm.move_data"
+                continue
+            entry.outcome = "crowded"
+            for node in collections.Counter(spread.wanted) - collections.Counter(spread.current):
+                self.underused_nodes[self._names[node]] = load[node]
+
+    def _is_crowded(self, entry: ServiceBalance) -> bool:
+        if entry.outcome not in ("even", "rebalanced") or entry.id not in self._services:
+            return False
+        spread = self._judge(entry.id)
+        return spread.verdict == "crowded" and spread.moves >= self._params["minimum_moves"]
 
     def _require_interchangeable_slots(self, services: t.Iterable[Json]) -> None:
         """Refuse to scale a service with storage for each slot, because the added slots stay in place of old ones."""
@@ -203,15 +250,19 @@ class Rebalance:
         times = collections.Counter(node.hostname for node in nodes)
         self._names = {node.id: node.hostname if times[node.hostname] == 1 else node.name for node in nodes}
         self._services = {service["ID"]: dict(service) for service in self._workloads.services}
+        self._tasks = list(self._workloads.tasks)
 
     def _impact(self, service_ids: t.Container[str]) -> Impact:
         return impact_of(self._workloads, self._workloads.nodes, Event.RECREATE, service_ids=service_ids)
 
+    def _local_data(self, service_id: str) -> str:
+        """Describe the data that the tasks of a service would leave behind; empty if there is none."""
+        return "; ".join(effect.where for effect in self._impact([service_id]).with_fate(Fate.LEAVES_DATA))
+
     def _bound_to_data(self, service_id: str) -> str:
         """Why a service must stay where it is; empty when its tasks may move."""
-        impact = self._impact([service_id])
-        where = "; ".join(effect.where for effect in impact.with_fate(Fate.LEAVES_DATA))
-        if where and not impact.allow_empty:
+        where = self._local_data(service_id)
+        if where and not self._workloads.policy.allow_empty:
             return f"{where}. To move it without its data, set allow_empty_volumes=true; with its data, rebalance_move_data=true"
         if where and (self._services[service_id]["Spec"].get("UpdateConfig") or {}).get("Order") == "start-first":
             return f"{where}, and its update order start-first could run two tasks on the same data"
@@ -220,7 +271,7 @@ class Rebalance:
     def _judge(self, service_id: str) -> Spread:
         if service_id not in self._services:
             raise Refused(f"rebalance service {service_id}", "it was removed meanwhile", "Run again")
-        return judge(self._services[service_id], self._workloads.places, self._workloads.tasks)
+        return judge(self._services[service_id], self._workloads.places, self._tasks, by_load=True)
 
     def _counts_by_host(self, spread: Spread, counts: t.Mapping[str, int]) -> dict[str, int]:
         """Numbers of tasks by host name, on the nodes that have one or may have one."""
@@ -238,6 +289,9 @@ class Rebalance:
         shown = self._counts_by_host(spread, spread.current)
         entry = ServiceBalance(service_id, name, spread.verdict, spread.reason, spread.moves, before=shown, after=shown)
         self.results.append(entry)
+        if spread.verdict == "crowded":  # the uneven services move first, which may be enough
+            entry.outcome = "even"
+            entry.moves = 0
         if spread.verdict in ("paused", "updating", "unsettled", "not_judged"):
             self._host.warn(f"service {name} is skipped: {spread.reason}")
         if spread.verdict != "uneven":
@@ -248,13 +302,21 @@ class Rebalance:
         entry.reason = self._bound_to_data(service_id)
         if entry.reason:
             entry.outcome = "local_data"
-            return
+        else:
+            self._move(entry, spread)
+
+    def _move(self, entry: ServiceBalance, spread: Spread) -> None:
+        """Redistribute the tasks of a service, and record the outcome in its entry."""
+        service_id = entry.id
+        name = entry.name
+        entry.moves = spread.moves
         self.changed = True
         image = (self._services[service_id]["Spec"]["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or "@"
         if self._params["method"] == "force_update" and "@" not in image:
             words = "has no digest, so a node that pulls it may get another version"
             self._host.warn(f"service {name}: its image {image} {words}")
         if self._host.check:
+            self._tasks = after_moves(self._tasks, service_id, spread)
             entry.after = self._counts_by_host(spread, spread.wanted)
             entry.outcome = "rebalanced"
             return
@@ -269,12 +331,12 @@ class Rebalance:
             entry.reason = str(error)
             raise
         self._read_swarm()
-        spread = self._judge(service_id)
-        entry.after = self._counts_by_host(spread, spread.current)
+        result = self._judge(service_id)
+        entry.after = self._counts_by_host(result, result.current)
         entry.outcome = "rebalanced"
-        if spread.verdict == "uneven":
+        if result.verdict in ("uneven", spread.verdict):
             entry.outcome = "still_uneven"
-            entry.reason = f"the scheduler has put {spread.moves} of its tasks in the wrong place again"
+            entry.reason = f"the scheduler has put {result.moves} of its tasks in the wrong place again"
             self._host.warn(f"service {name}: {entry.reason}")
 
     def _scale(self, service_id: str, name: str, more: int) -> None:

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import collections
+import random
 from typing import Any
 
 import pytest
@@ -322,3 +324,107 @@ def test_a_service_with_a_volume_for_each_slot_is_not_scaled(api, run_module, sw
     FakeServices(swarm, [service], tasks_of("zk", UNEVEN)).install(api)
     result = run_module(swarm_rebalance.main, services=["zk"], method=method, shared_volumes=["zk-*"])
     assert (result.get("error") == "refused", not writes(api)) == (is_refused, is_refused)
+
+
+# -- the total load of the nodes ---------------------------------------------------------------------------------
+
+SIX = ["admin", "api", "auth", "mail", "search", "shop"]
+ALL_ON_W2 = {name: {"w2": 1} for name in SIX}
+
+
+def deploy(api, swarm, layout, **options):
+    """Run services with these tasks on each node."""
+    listed = [api_service(name, replicas=sum(counts.values()), **options) for name, counts in layout.items()]
+    tasks = [task for name, counts in layout.items() for task in tasks_of(name, counts)]
+    return FakeServices(swarm, listed, tasks).install(api)
+
+
+def load_of(services):
+    counts = collections.Counter(task["NodeID"] for task in services.tasks)
+    return [counts[f"id-{node}"] for node in ("m1", "w1", "w2")]
+
+
+def with_outcome(result, outcome):
+    return [entry["name"] for entry in result["services"] if entry["outcome"] == outcome]
+
+
+@pytest.mark.parametrize("choice", [{"services": ["*"]}, {"services": ["a*", "[ms]*"]}, {"labels": ["tier"]}])
+def test_only_its_name_stops_the_only_task_of_a_service(api, run_module, swarm, choice):
+    services = deploy(api, swarm, ALL_ON_W2, labels={"tier": "front"})
+    result = run_module(swarm_rebalance.main, **choice)
+    assert (result["changed"], writes(api), result["underused_nodes"]) == (False, [], {"m1": 0, "w1": 0})
+    names = with_outcome(result, "crowded")
+    assert len(names) == 4
+
+    planned = run_module(swarm_rebalance.main, services=names, check=True)
+    done = run_module(swarm_rebalance.main, services=names)
+    assert (load_of(services), len(writes(api))) == ([2, 2, 2], 4)
+    assert done["services"] == planned["services"]
+    assert set(outcomes(run_module(swarm_rebalance.main, **choice)).values()) == {"even"}
+
+
+def test_no_more_named_services_move_than_needed(api, run_module, swarm):
+    services = deploy(api, swarm, ALL_ON_W2)
+    run_module(swarm_rebalance.main, services=SIX)
+    assert (load_of(services), len(writes(api))) == ([2, 2, 2], 4)
+
+
+def test_a_pattern_moves_services_that_keep_a_task_running(api, run_module, swarm):
+    services = deploy(api, swarm, {name: {"m1": 1, "w2": 1} for name in SIX})
+    result = run_module(swarm_rebalance.main, services=["*"])
+    assert (load_of(services), with_outcome(result, "crowded")) == ([4, 4, 4], [])
+
+
+def test_a_service_with_replicas_moves_instead_of_an_only_task(api, run_module, swarm):
+    services = deploy(api, swarm, {"api": {"w2": 1}, "web": {"m1": 1, "w2": 1}})
+    assert outcomes(run_module(swarm_rebalance.main, services=["api", "web"])) == {"api": "even", "web": "rebalanced"}
+    assert load_of(services) == [1, 1, 1]
+
+
+@pytest.mark.parametrize(
+    ("update", "method", "outcome"),
+    [
+        ({"Parallelism": 0}, "force_update", "crowded"),
+        ({"Parallelism": 2}, "force_update", "crowded"),
+        ({"Parallelism": 1}, "scale", "crowded"),
+        ({"Parallelism": 1, "Order": "start-first"}, "force_update", "even"),
+    ],
+)
+def test_the_load_justifies_no_outage_and_no_move_by_chance(api, run_module, swarm, update, method, outcome):
+    deploy(api, swarm, {name: {"m1": 1, "w2": 1} for name in SIX}, update_config=update)
+    result = run_module(swarm_rebalance.main, services=["*"], method=method)
+    assert (outcomes(result)["admin"], writes(api)) == (outcome, [])
+
+
+@pytest.mark.parametrize("allow_empty", [False, True])
+@pytest.mark.parametrize("chosen", [["*"], SIX])
+def test_the_load_never_takes_a_task_from_its_data(api, run_module, swarm, chosen, allow_empty):
+    mount = {"Type": "volume", "Source": "data", "Target": "/data"}
+    deploy(api, swarm, ALL_ON_W2, container={"Mounts": [mount]})
+    result = run_module(swarm_rebalance.main, services=chosen, allow_empty_volumes=allow_empty)
+    assert (result.get("failed", False), writes(api), with_outcome(result, "crowded")) == (False, [], [])
+    assert len(with_outcome(result, "local_data")) == 4
+
+
+def test_a_task_that_returns_to_its_node_is_restarted_once(api, run_module, swarm):
+    services = deploy(api, swarm, ALL_ON_W2)
+    services.favourite = "w2"
+    assert outcomes(run_module(swarm_rebalance.main, services=["api"])) == {"api": "still_uneven"}
+    assert len(writes(api)) == 1
+
+
+def test_nodes_that_differ_by_one_task_are_balanced(api, run_module, swarm):
+    deploy(api, swarm, {"admin": {"w2": 1}, "api": {"w2": 1}, "web": {"m1": 1, "w1": 1}})
+    result = run_module(swarm_rebalance.main, services=["admin", "api", "web"])
+    assert (set(outcomes(result).values()), writes(api)) == ({"even"}, [])
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_one_run_balances_the_nodes_and_a_second_changes_nothing(api, run_module, swarm, seed):
+    dice = random.Random(seed)
+    nodes = dice.choice([["w2"], ["m1", "w2"], ["m1", "w1", "w2"]])
+    layout = {name: collections.Counter(dice.choices(nodes, k=dice.choice([1, 1, 2, 4, 5]))) for name in SIX}
+    services = deploy(api, swarm, layout)
+    run_module(swarm_rebalance.main, services=SIX)
+    assert max(load_of(services)) - min(load_of(services)) <= 1
+    assert not run_module(swarm_rebalance.main, services=SIX)["changed"]

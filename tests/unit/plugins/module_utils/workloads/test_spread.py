@@ -361,3 +361,21 @@ def test_tasks_that_do_not_run_yet_are_waited_for() -> None:
     tasks = [*spread_over(3, 0, 2), api_task("web", "w3", slot=99, state="preparing")]
     found = verdict(api_service("web", replicas=6), tasks)
     assert (found.verdict, found.reason) == ("unsettled", "5 of its 6 tasks run")
+
+
+@pytest.mark.parametrize(
+    ("placement", "other", "expected"),
+    [
+        ({}, {}, "crowded"),
+        ({}, {"availability": "pause"}, "even"),
+        ({"Constraints": ["node.hostname==w1"]}, {}, "even"),
+        ({"Preferences": [{"Spread": {"SpreadDescriptor": "node.labels.zone"}}]}, {}, "crowded"),
+        ({"Preferences": [{"Spread": {"SpreadDescriptor": "node.labels.zone"}}]}, {"labels": {"zone": "b"}}, "even"),
+    ],
+)
+def test_the_load_counts_only_between_nodes_that_the_scheduler_compares(placement, other, expected) -> None:
+    service = api_service("web", replicas=1, placement=placement)
+    nodes = [place("w1"), place("w2", **other)]
+    tasks = [Task.from_api(task) for task in (*spread_over(1), *spread_over(3, name="db"))]
+    assert judge(service, nodes, tasks, by_load=True).verdict == expected
+    assert judge(service, nodes, tasks).verdict == "even"

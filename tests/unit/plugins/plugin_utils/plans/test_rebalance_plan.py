@@ -71,3 +71,21 @@ def test_what_went_wrong_is_told(outcome: dict[str, Any] | None, words: str) -> 
     answer = rebalance.report(play(fleet(r1=RED), **CHOICE, task_results={"outcome": outcomes}))
     assert answer.failures == [f"swarm blue on m1: FAILED: {words}"]
     assert answer.lines == [*answer.failures, "swarm red on r1: none of its services was chosen"]
+
+
+@pytest.mark.parametrize(
+    ("others", "method", "ending"),
+    [
+        ({}, "force_update", ""),
+        ({}, "scale", " -e rebalance_method=force_update"),
+        ({"r1": RED}, "force_update", " --limit m1,m2,m3"),
+    ],
+)
+def test_an_empty_node_gets_a_command_for_its_swarm(others: dict[str, Any], method: str, ending: str) -> None:
+    services = [moved(name="api", outcome="crowded"), moved(name="db", outcome="even"), moved(outcome="crowded")]
+    outcomes = {"m1": {"services": services, "underused_nodes": {"w1": 0, "w2": 1}}, "r1": {"services": []}}
+    answer = rebalance.report(play(fleet(**others), **CHOICE, method=method, task_results={"outcome": outcomes}))
+    (text,) = answer.closing_warnings
+    assert "w1 stays empty, w2 keeps fewer tasks" in text
+    assert text.endswith(f"outage: ansible-playbook quorate.swarm.rebalance -e rebalance_services=api,web{ending}")
+    assert answer.failures == []

@@ -16,7 +16,7 @@ from years.site import Data, State
 
 #: Days for which the copy from before a loss is promised.
 KEPT_DAYS = 90
-#: Days for which a kept copy may stand for smaller ones, and days after a loss in which the next causes no warning.
+#: Days for which a kept copy may stand for smaller ones, and the most days between losses in a row. The third is routine.
 SHARED_DAYS = 7
 QUIET_DAYS = 14
 _CRASHED = (State.CRASHED, State.CRASHED_AND_SCALED_DOWN)
@@ -77,6 +77,7 @@ class Trail:
     #: The points with its last copy before its task got other data, each with the last day of that.
     replaced: dict[str, int] = dataclasses.field(default_factory=dict)
     losses: list[Loss] = dataclasses.field(default_factory=list)
+    loss_days: list[int] = dataclasses.field(default_factory=list)  #: of every event that may count as a loss
 
     def newest_usable(self):
         return next((saved for saved in reversed(self.copies.values()) if saved.is_usable), None)
@@ -101,6 +102,12 @@ class Trail:
             if today - day <= KEPT_DAYS or (self.failed_in and kept == newest) or self.may_outlast_dates:
                 earlier = [point for point, saved in self.copies.items() if saved.is_usable and point < kept]
                 yield from [kept] if kept in self.copies else earlier[-1:]
+
+
+def _follows_two(days, today):
+    """Whether a loss of today would be at least the third in a row, after losses on these days."""
+    earlier = sorted({day for day in days if day < today})
+    return len(earlier) >= 2 and max(today - earlier[-1], earlier[-1] - earlier[-2]) < QUIET_DAYS
 
 
 def periods_of(moment: datetime.datetime):
@@ -196,8 +203,10 @@ class Record:
         for loss in recent if before.state is State.RUNNING else trail.losses:
             loss.renewed = self._site.day
         is_largest = all(loss.before.upload.size < before.upload.size for loss in recent)
+        may_share = not is_largest and _follows_two(trail.loss_days, self._site.day)
+        trail.loss_days.append(self._site.day)
         is_worth_keeping = before.is_usable and before.upload.size > 0 and before.point in trail.copies
-        is_promised = (starts_failing or has_shrunk) and is_worth_keeping and is_largest
+        is_promised = (starts_failing or has_shrunk) and is_worth_keeping and not may_share
         trail.losses.append(Loss(before, self._site.day, is_promised))
         if not before.is_usable and (usable := trail.newest_usable()):
             trail.losses.append(Loss(usable, self._site.day, is_promised=False))
@@ -240,7 +249,7 @@ class Record:
             if point not in trail.copies:
                 continue
             new = [loss for loss in trail.losses if loss.noticed == day]
-            is_routine = any(loss.is_promised and 0 < day - loss.noticed < QUIET_DAYS for loss in trail.losses)
+            is_routine = _follows_two([loss.noticed for loss in trail.losses if loss.is_promised], day)
             is_torn = trail.last.state in _CRASHED and trail.has_had_dump
             may_warn |= bool(is_torn or trail.failed_in or (new and not is_routine))
             if new == trail.losses and any(loss.is_promised for loss in new):

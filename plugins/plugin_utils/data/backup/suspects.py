@@ -103,9 +103,12 @@ class Suspects:
 
     def _is_failing(self, use: Use, baseline: CopyBaseline) -> bool:
         facts = self._services[use.service].facts
-        if facts.activity is Activity.STOPPED:  # scaling a service to 0 does not mend it
-            return baseline.was_failing(use.service)
-        return facts.has_just_crashed or facts.activity in (Activity.FAILING, Activity.NEVER_STARTED)
+        if facts.activity in (Activity.FAILING, Activity.NEVER_STARTED):
+            return True
+        # Scaling to 0 mends nothing. A task that has only just replaced a failed one proves nothing either way:
+        # it may be between two crashes, or its engine may have restarted.
+        is_unclear = facts.activity is Activity.STOPPED or facts.has_just_crashed
+        return is_unclear and baseline.was_failing(use.service)
 
     def _has_crashed(self, copy: Copy) -> bool:
         """Whether files were copied instead of a dump, because the dumped service has ended without closing them."""

@@ -28,7 +28,7 @@ _NOT_DUMPED = "its files were copied instead of a dump"
 _REPLACED = "its task got other data in its place"
 #: Days for which a kept copy may stand for further losses.
 _SHARED_DAYS = 7
-#: A loss that follows another within these days is routine, as in a queue or a rotated log, and causes no warning.
+#: The most days between two losses in a row.
 _ROUTINE_DAYS = 14
 #: A crash loop may pause for some hourly backups, but not from one night to the next.
 _RECOVERY_HOURS = 20
@@ -134,20 +134,35 @@ def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_good:
         renewed += _newest_without_crash(usable)
         # A secondary repository may still have one that was removed from the main one.
         renewed += _newest_without_crash(baseline.kept)
+    is_routine = _has_routine_losses(baseline, now)
+    may_share = (new.is_precaution or is_routine) and not is_last_good
     if new.point in kept:  # such as the last dump of a database that has started afresh
         same = kept[new.point]
         if same.is_precaution and not new.is_precaution:  # it is announced like a new one
             same = dataclasses.replace(same, reason=new.reason, since="", is_precaution=False)
         kept[new.point] = same
         renewed.append(same)
-    elif usable and not is_last_good and _can_stand_for(usable[-1], new, now):
+    elif usable and may_share and _can_stand_for(usable[-1], new, now):
         renewed.append(usable[-1])
     else:
         kept[new.point] = new
     if not new.is_precaution:
-        is_routine = baseline.losses and days_between(baseline.last_loss or now, now) < _ROUTINE_DAYS
         baseline = dataclasses.replace(baseline, last_loss=now, warned=baseline.warned if is_routine else now)
     return _with_renewed(dataclasses.replace(baseline, kept=list(kept.values())), renewed, now)
+
+
+def _has_routine_losses(baseline: CopyBaseline, now: str) -> bool:
+    """Whether a loss at the point `now` would be at least the third in a row, as in a queue or a rotated log.
+
+    Such a loss causes no warning, and may share a kept copy. The second one may be a wipe after a clean-up.
+    """
+    last = baseline.last_loss
+    if not baseline.losses or not last or days_between(last, now) >= _ROUTINE_DAYS:
+        return False
+    if baseline.warned < last:  # that one was routine already
+        return True
+    earlier = [kept.since for kept in baseline.losses if "" < kept.since < last]
+    return any(days_between(since, last) < _ROUTINE_DAYS for since in earlier)
 
 
 def _can_stand_for(last: KeptCopy, new: KeptCopy, now: str) -> bool:

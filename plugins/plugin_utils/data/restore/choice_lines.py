@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, Review, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import format_points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning, with_brief
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
@@ -145,8 +145,19 @@ def _changed_parts(then: Revision, now: Revision) -> str:
     return " and ".join(part for part, has_changed in changes.items() if has_changed)
 
 
-def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.Iterator[str]:
-    """Offer each copy from before a possible loss. Only the user knows which of them has the wanted data."""
+def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> list[str]:
+    """Offer each copy from before a possible loss. Only the user knows which of them has the wanted data.
+
+    The brief form leaves out the precautions, because a reboot or a restore may cause one for each volume.
+    """
+    lines = list(_offers(play, chosen, copies, with_precautions=True))
+    losses = list(_offers(play, chosen, copies, with_precautions=False))
+    if lines == losses:
+        return lines
+    return condensed(lines, *losses, "To see the older copies that are kept as a precaution, add -v")
+
+
+def _offers(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy], *, with_precautions: bool) -> t.Iterator[str]:
     point = dataclasses.replace(chosen.point, copies=list(copies))
     review = point.review or Review()
     stored = {listed.id for listed in chosen.points}
@@ -155,6 +166,8 @@ def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.
         restored = [copy.selector for copy in group]
         for copy in group:
             for kept in review.of(copy.lineage).kept:
+                if kept.is_precaution and not with_precautions:
+                    continue
                 if kept.point in stored and kept.point < (copy.point or point.id):
                     offered.add(copy.lineage)
                     named = {copy.selector: kept.point}

@@ -119,7 +119,7 @@ def check_kept_copies(backups: SwarmBackups) -> Findings:
             yield Finding("data_copy_kept", "info", abridged(losses, separator="; "), name, remedy=remedy)
     if precautions:
         what = f"copies from before a failed task or an omitted dump are kept: {abridged(precautions, separator='; ')}"
-        yield Finding("data_copy_kept", "info", what, remedy=remedy)
+        yield Finding("data_copy_kept", "info", what, remedy=f"{remedy} with -v")
 
 
 def check_selection(data: DataHealth, accepted: AcceptedFindings, unprotected: t.Sequence[DataItem]) -> Findings:

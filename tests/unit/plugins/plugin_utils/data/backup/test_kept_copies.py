@@ -8,6 +8,7 @@ from __future__ import annotations
 import datetime
 import json
 import re
+import time
 from pathlib import Path
 from unittest import mock
 
@@ -71,7 +72,7 @@ def crash(swarm):
         pytest.param([215, 0, 200, 200], [0], [1], id="emptied and initialized"),
         pytest.param([103, 28, 28], [0], [1], id="initialized between two backups"),
         pytest.param([20, 10], [0], [1], id="exactly half"),
-        pytest.param([5, 0, 9, 0, 3, 0, 4, 0], [0, 2], [1], id="an inbox: within a week only larger ones"),
+        pytest.param([5, 0, 9, 0, 3, 0, 4, 0], [0, 2], [1, 3], id="an inbox: then only larger ones"),
         pytest.param([20, 11, 12, 7], [], [], id="tidied"),
         pytest.param([0, 0, 5], [], [], id="unused at first"),
     ],
@@ -240,10 +241,10 @@ def remove(swarm, *points):
     pruning.remove_points(swarm.catalog(), [point.id for point in points], [], check_mode=False)
 
 
-def restart(swarm, task_id):
-    """Let db run, long after a task has failed."""
+def restart(swarm, task_id, uptime=86400):
+    """Let db run, some seconds after a task has failed."""
     service = swarm.apps["db"] = app("db", "db")
-    service.tasks[0]["Status"]["Timestamp"] = "2026-01-01T00:00:00Z"
+    service.tasks[0]["Status"]["Timestamp"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - uptime))
     service.tasks.append({**service.tasks[0], "ID": task_id, "DesiredState": "shutdown", "Status": {"State": "failed"}})
 
 
@@ -325,14 +326,60 @@ def test_a_broken_copy_does_not_stand_for_the_data_of_a_fresh_setup(swarm):
 
 
 def test_a_copy_that_stands_for_a_later_loss_gets_its_days(swarm):
-    points = nights(swarm, 8 * MB, 4 * MB, MB, days=6) + nights(swarm, MB, days=90)
-    assert left(swarm, points) == [0, 3]
+    points = nights(swarm, 16 * MB, 8 * MB, 4 * MB, MB, days=6) + nights(swarm, MB, days=90)
+    assert left(swarm, points) == [1, 4]
 
 
-@pytest.mark.parametrize(("days", "warnings"), [(7, [1]), (21, [1, 2, 3])])
+@pytest.mark.parametrize(("days", "warnings"), [(7, [1, 2]), (21, [1, 2, 3])])
 def test_only_a_routine_loss_causes_no_warning(swarm, days, warnings):
     points = nights(swarm, 8 * MB, 4 * MB, 2 * MB, MB, days=days)
     assert (left(swarm, points), warned(points)) == ([0, 1, 2, 3], warnings)
+
+
+@pytest.mark.parametrize("days", [1, 6, 13])
+def test_a_wipe_after_a_clean_up_is_announced_and_keeps_its_own_copy(swarm, days):
+    points = nights(swarm, 8 * MB, 3 * MB) + nights(swarm, 3 * MB, days=days - 0.5) + nights(swarm, 0, days=0.5)
+    assert (left(swarm, points), warned(points)) == ([0, 2, 3], [1, 3])
+    assert f"in {points[2].id} is kept" in next(suspect_warnings(points[3]))
+
+
+def test_clean_ups_that_are_weeks_apart_make_no_loss_routine(swarm):
+    nights(swarm, 8 * MB, 3 * MB, 8 * MB, 3 * MB, days=15)
+    points = nights(swarm, 8 * MB, days=30) + nights(swarm, 3 * MB, 3 * MB, 0)
+    assert (left(swarm, points), warned(points)) == ([0, 2, 3], [1, 3])
+
+
+def test_a_restart_after_a_clean_up_counts_as_no_loss(swarm):
+    points = nights(swarm, 8 * MB, 3 * MB)
+    restart(swarm, "rebooted")
+    points += nights(swarm, 3 * MB, 0)
+    assert (left(swarm, points), warned(points)) == ([0, 2, 3], [1, 3])
+
+
+@pytest.mark.parametrize("gaps", [[2] * 30, [7] * 10, [13] * 6, [2, 2, 3, 3, 13, 2, 2, 2, 12, 13]], ids=str)
+def test_a_queue_is_announced_only_twice(swarm, gaps):
+    points = []
+    for days in gaps:
+        points += nights(swarm, 8 * MB, days=days - 1) + nights(swarm, MB)
+    assert warned(points) == [1, 3]
+
+
+def test_a_service_that_has_only_just_started_again_is_not_announced(swarm):
+    points = nights(swarm, MB)
+    restart(swarm, "ended-with-its-engine", uptime=1)
+    points += nights(swarm, MB)
+    assert (left(swarm, points), warned(points)) == ([0, 1], [])
+
+
+def test_a_failing_service_has_not_recovered_by_running_for_a_second(swarm):
+    points = nights(swarm, MB)
+    crash(swarm)
+    points += nights(swarm, MB)
+    restart(swarm, "crashed-again", uptime=1)
+    points += nights(swarm, MB, days=20)
+    crash(swarm)
+    points += nights(swarm, MB)
+    assert warned(points) == [1]
 
 
 def test_a_slow_crash_loop_keeps_the_copy_from_before_and_one_a_week(swarm):

@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import brief_of
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, mount
@@ -280,3 +281,20 @@ def test_each_kept_copy_has_an_option_that_takes_it(swarm, is_confirmed):
             older = {f"volume/{name}" for name, number in found.items() if number < 4}
             assert set(words[-3].removeprefix("restore_data=").split(",")) == older
     assert sorted(restored) == [("inbox", 4, 2, 2), ("media", 4, 3, 3), ("photos", 1, 4, 4), ("photos", 3, 4, 4)]
+
+
+@pytest.mark.parametrize("photos", [5000, 0], ids=["no loss", "a loss"])
+def test_precautions_are_offered_only_in_the_full_plan(swarm, photos):
+    with_inbox(swarm)
+    swarm.run("photos", "w1")
+    night(swarm, 1, {"photos": 5000})
+    tasks = swarm.apps["paper"].tasks
+    tasks.append({**tasks[0], "ID": "rebooted", "DesiredState": "shutdown", "Status": {"State": "failed"}})
+    night(swarm, 2, {"photos": photos})
+    plan = plan_of(swarm)
+    brief = [text for line in plan for text in brief_of(line)]
+    losses = [] if photos else ["photos"]
+    assert sorted(line.split()[1] for line in plan if "To take it" in line) == ["inbox", "media", *losses]
+    assert [line.split()[1] for line in brief if "To take it" in line] == losses
+    assert sum("-v" in line.split() for line in brief) == 1
+    assert not any("copied together" in line or "several volumes" in line for line in brief)

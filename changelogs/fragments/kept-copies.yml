@@ -1,0 +1,12 @@
+---
+bugfixes:
+  - >-
+    backup_data - warn of a volume's second loss in a row, such as a wipe after a clean-up, and keep the copy from
+    before it. Retention could remove that copy. Only from the third loss does a volume count as a busy queue.
+  - >-
+    backup_data - do not announce that a service began to fail if it runs again after a restore or a restart of its
+    engine. The copy from before is still kept, as a precaution.
+minor_changes:
+  - >-
+    restore, restore_data, restore_files, replay - with the summary callback, a plan offers the copies that are kept
+    only as a precaution if you add ``-v``.

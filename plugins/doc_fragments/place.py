@@ -12,20 +12,6 @@ options:
   directory:
     description: A directory on this host.
     type: path
-  repository:
-    description:
-      - A restic repository on any supported backend. A URL that contains a password is refused, because it would be
-        logged. Put such a URL in O(repository_file) or O(environment).
-    type: str
-  repository_file:
-    description: File on this host that contains the repository location.
-    type: path
-  password:
-    description: Repository password. It is passed to restic only through the environment.
-    type: str
-  password_file:
-    description: File on this host that contains the repository password.
-    type: path
   environment:
     description:
       - Environment variables of restic, each as C(NAME=value), such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY),
@@ -33,11 +19,37 @@ options:
     type: list
     elements: str
     default: []
-  timeout:
-    description:
-      - Timeout for each restic command, in seconds. The wait for a locked repository is limited to five minutes.
-    type: int
-    default: 3600
 requirements:
   - restic 0.14 or newer, for a repository
+"""
+
+    STORING = r"""
+options:
+  checksum:
+    description: Expected SHA-256 of the archive, in hexadecimal.
+    type: str
+  initialize:
+    description:
+      - Create the repository if it does not exist. By default that is an error, because its disk may not be mounted.
+    type: bool
+    default: false
+  keep_last:
+    description: Number of this swarm's newest archives to keep. Without any retention option, all are kept.
+    type: int
+  keep_hourly:
+    description: Keep the newest archive for this many of the most recent hours that have one.
+    type: int
+  keep_daily:
+    description: Keep the newest archive for this many of the most recent days that have one.
+    type: int
+  keep_weekly:
+    description: Keep the newest archive for this many of the most recent weeks that have one.
+    type: int
+  keep_monthly:
+    description: Keep the newest archive for this many of the most recent months that have one.
+    type: int
+  keep_yearly:
+    description: Keep the newest archive for this many of the most recent years that have one.
+    type: int
+    version_added: 1.1.0
 """

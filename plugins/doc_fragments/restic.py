@@ -9,6 +9,18 @@ from __future__ import annotations
 class ModuleDocFragment:
     DOCUMENTATION = r"""
 options:
+  environment:
+    description:
+      - Environment variables of restic, such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY), or C(RESTIC_REPOSITORY)
+        and C(RESTIC_PASSWORD) instead of the options. All values are treated as secrets.
+    type: dict
+requirements:
+  - restic 0.14 or newer
+"""
+
+    #: The options that it shares with the fragment `place`.
+    REPOSITORY = r"""
+options:
   repository:
     description:
       - A restic repository on any supported backend. A URL that contains a password is refused, because it would be
@@ -23,16 +35,9 @@ options:
   password_file:
     description: File on this host that contains the repository password.
     type: path
-  environment:
-    description:
-      - Environment variables of restic, such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY), or C(RESTIC_REPOSITORY)
-        and C(RESTIC_PASSWORD) instead of the options. All values are treated as secrets.
-    type: dict
   timeout:
     description:
       - Timeout for each restic command, in seconds. The wait for a locked repository is limited to five minutes.
     type: int
     default: 3600
-requirements:
-  - restic 0.14 or newer
 """

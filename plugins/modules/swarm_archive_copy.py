@@ -18,6 +18,8 @@ description:
     necessary.
 extends_documentation_fragment:
   - quorate.swarm.place
+  - quorate.swarm.restic.repository
+  - quorate.swarm.place.storing
   - quorate.swarm.attributes
 attributes:
   check_mode:
@@ -51,33 +53,6 @@ options:
   sheet_facts:
     description: Internal. The facts of the swarm from which O(sheet) is written for P(quorate.swarm.backup#role).
     type: dict
-    version_added: 1.1.0
-  checksum:
-    description: Expected SHA-256 of the archive, in hexadecimal.
-    type: str
-  initialize:
-    description:
-      - Create the repository if it does not exist. By default that is an error, because its disk may not be mounted.
-    type: bool
-    default: false
-  keep_last:
-    description: Number of this swarm's newest archives to keep. Without any retention option, all are kept.
-    type: int
-  keep_hourly:
-    description: Keep the newest archive for this many of the most recent hours that have one.
-    type: int
-  keep_daily:
-    description: Keep the newest archive for this many of the most recent days that have one.
-    type: int
-  keep_weekly:
-    description: Keep the newest archive for this many of the most recent weeks that have one.
-    type: int
-  keep_monthly:
-    description: Keep the newest archive for this many of the most recent months that have one.
-    type: int
-  keep_yearly:
-    description: Keep the newest archive for this many of the most recent years that have one.
-    type: int
     version_added: 1.1.0
   prune_all_series:
     description:

@@ -27,10 +27,6 @@ extends_documentation_fragment:
 requirements:
   - cryptography
 attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
   idempotent:
     support: partial
     details:

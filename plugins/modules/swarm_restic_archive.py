@@ -16,15 +16,14 @@ description:
   - An archive that is already in the repository is verified, but not stored again.
 extends_documentation_fragment:
   - quorate.swarm.restic
+  - quorate.swarm.restic.repository
+  - quorate.swarm.place.storing
   - quorate.swarm.attributes
 attributes:
   check_mode:
-    support: full
     details:
       - The repository is opened. The archive need not exist yet. What would be forgotten is not predicted.
   diff_mode:
-    support: full
-  idempotent:
     support: full
 options:
   archive:
@@ -32,33 +31,6 @@ options:
       - The archive, on this host, under the name that M(quorate.swarm.swarm_backup) gave it.
     type: path
     required: true
-  checksum:
-    description: Expected SHA-256 of the archive, in hexadecimal.
-    type: str
-  initialize:
-    description:
-      - Create the repository if it does not exist. By default that is an error, because its disk may not be mounted.
-    type: bool
-    default: false
-  keep_last:
-    description: Number of this swarm's newest archives to keep. Without any retention option, all are kept.
-    type: int
-  keep_hourly:
-    description: Keep the newest archive for this many of the most recent hours that have one.
-    type: int
-  keep_daily:
-    description: Keep the newest archive for this many of the most recent days that have one.
-    type: int
-  keep_weekly:
-    description: Keep the newest archive for this many of the most recent weeks that have one.
-    type: int
-  keep_monthly:
-    description: Keep the newest archive for this many of the most recent months that have one.
-    type: int
-  keep_yearly:
-    description: Keep the newest archive for this many of the most recent years that have one.
-    type: int
-    version_added: 1.1.0
   prune:
     description: Free the space of forgotten snapshots. If disabled, run C(restic prune) periodically.
     type: bool

@@ -14,13 +14,10 @@ description:
   - Lists the archives that M(quorate.swarm.swarm_restic_archive) stored, and writes one of them to this host.
 extends_documentation_fragment:
   - quorate.swarm.restic
+  - quorate.swarm.restic.repository
   - quorate.swarm.attributes
 attributes:
-  check_mode:
-    support: full
   diff_mode:
-    support: full
-  idempotent:
     support: full
 options:
   archive:

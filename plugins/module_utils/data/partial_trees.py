@@ -79,6 +79,19 @@ def remove_acls(directory: Path | bytes) -> None:
             os.removexattr(directory, name)
 
 
+def countdown(timeout: float, *, attempted: str) -> t.Callable[[], float]:
+    """Start the time limit of a copy. The result returns the seconds that are left, or raises CopyFailed."""
+    deadline = time.monotonic() + timeout
+
+    def seconds_left() -> float:
+        left = deadline - time.monotonic()
+        if left <= 0:
+            raise CopyFailed(attempted, f"it did not finish within {timeout:.0f} s", trees.DISK_REMEDY, expired=True)
+        return left
+
+    return seconds_left
+
+
 class _PartialCopy:
     """One copy of a tree with exclusions. All paths are relative, and the empty path is the root."""
 
@@ -87,8 +100,7 @@ class _PartialCopy:
         self._target = target
         self._excludes = excludes
         self._attempted = attempted
-        self._timeout = timeout
-        self._deadline = time.monotonic() + timeout
+        self._seconds = countdown(timeout, attempted=attempted)
         #: The directories that cp cannot copy as a whole.
         self._partial = {""}
         #: The first name of each further name of a file. cp keeps hard links only within one start.
@@ -136,14 +148,6 @@ class _PartialCopy:
         for path in paths:
             self._seconds()
             yield path
-
-    def _seconds(self) -> float:
-        """The time that is left. Raises CopyFailed if none is."""
-        left = self._deadline - time.monotonic()
-        if left <= 0:
-            cause = f"it did not finish within {self._timeout:.0f} s"
-            raise CopyFailed(self._attempted, cause, trees.DISK_REMEDY, expired=True)
-        return left
 
 
 def _walk(root: Path, excludes: Excludes) -> t.Iterator[tuple[str, os.stat_result | None]]:

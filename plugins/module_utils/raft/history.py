@@ -15,10 +15,10 @@ import typing as t
 from pathlib import Path
 
 from ..parsing.object_names import ObjectName, names_of
-from .objects import actions_of, messages_of, time_of
+from .objects import actions_of, time_of
 from .protobuf import Region
 from .seal import DecryptionFailed, RaftKeys, require_library
-from .snapshot import RaftSnapshot, newest_snapshot, oldest_snapshot
+from .snapshot import RaftSnapshot, messages_in, newest_snapshot, oldest_snapshot
 from .specs import Value, changed_fields, object_fields
 from .store import CHANGES, Log, RaftEntry
 
@@ -203,13 +203,11 @@ def _objects_of(
     snapshot: RaftSnapshot, keys: RaftKeys, show_env: t.Container[str]
 ) -> dict[tuple[str, str], dict[str, Value]]:
     """The specs in a snapshot, by kind and ID."""
-    with open(snapshot.path, "rb") as file:
-        store = keys.open(Region.in_file(file, *snapshot.sealed)).part(3)
-        return {
-            (kind, message.part(1).text()): object_fields(kind, message, show_env)
-            for kind, message in messages_of(store)
-            if kind in KINDS
-        }
+    return {
+        (kind, message.part(1).text()): object_fields(kind, message, show_env)
+        for kind, message in messages_in(snapshot, keys)
+        if kind in KINDS
+    }
 
 
 def _changes(

@@ -13,10 +13,10 @@ from pathlib import Path
 
 from ..encoding import Json
 from .history import committed_entries
-from .objects import actions_of, messages_of
+from .objects import actions_of
 from .protobuf import Region
 from .seal import DecryptionFailed, RaftKeys
-from .snapshot import newest_snapshot
+from .snapshot import messages_in, newest_snapshot
 from .workloads import api_service, api_task
 
 #: TaskState in moby/swarmkit api/types.proto.
@@ -132,10 +132,8 @@ def _task(written: Region, index: int, is_removed: bool, before: PastTask | None
 def _writes(state_dir: Path, keys: RaftKeys, is_led: bool) -> t.Iterator[tuple[int, str, str, Region]]:
     """Index, action, kind and message of each object in the snapshot, then in the whole log. An object's last one is current."""
     snapshot = newest_snapshot(state_dir)
-    if snapshot.index:
-        with open(snapshot.path, "rb") as file:
-            for kind, written in messages_of(keys.open(Region.in_file(file, *snapshot.sealed)).part(3)):
-                yield snapshot.index, "create", kind, written
+    for kind, written in messages_in(snapshot, keys):
+        yield snapshot.index, "create", kind, written
     for index, sealed in committed_entries(state_dir, is_led):
         try:
             request = keys.open(sealed)

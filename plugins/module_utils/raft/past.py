@@ -15,10 +15,10 @@ from pathlib import Path
 
 from .editor.cut import cut
 from .history import STACK, committed_entries
-from .objects import actions_of, creation, messages_of, time_of
+from .objects import actions_of, creation, time_of
 from .protobuf import Region
 from .seal import DecryptionFailed, RaftKeys, require_library
-from .snapshot import newest_snapshot
+from .snapshot import messages_in, newest_snapshot
 from .specs import Hidden, fields_of
 
 #: What can be created again, in the order in which it has to be.
@@ -92,11 +92,9 @@ def past_objects(state_dir: Path, keys: RaftKeys, with_message: t.Callable[[str,
         found[own] = PastObject(kind, own, annotations.part(1).text(), stack, changed, removed, time, whole)
 
     snapshot = newest_snapshot(state_dir)
-    if snapshot.index:
-        with open(snapshot.path, "rb") as file:
-            for kind, written in messages_of(keys.open(Region.in_file(file, *snapshot.sealed)).part(3)):
-                if kind in KINDS:
-                    take(kind, written)
+    for kind, written in messages_in(snapshot, keys):
+        if kind in KINDS:
+            take(kind, written)
     in_snapshot = set(found)
     for index, sealed in committed_entries(state_dir):
         try:

@@ -18,6 +18,7 @@ from pathlib import Path
 
 from ..file_names import SNAPSHOTS
 from .crc32c import crc32c
+from .objects import messages_of
 from .protobuf import Region, head, message
 from .seal import RaftKeys
 from .wal import damage_error, locate_errors, names
@@ -47,6 +48,13 @@ def newest_snapshot(state_dir: Path) -> RaftSnapshot:
     """
     name = _newest_name(state_dir)
     return checked_snapshot(state_dir / SNAPSHOTS / name) if name else RaftSnapshot()
+
+
+def messages_in(snapshot: RaftSnapshot, keys: RaftKeys) -> t.Iterator[tuple[str, Region]]:
+    """Yield the kind and message of each object in a snapshot; nothing if the store has no snapshot."""
+    if snapshot.index:
+        with open(snapshot.path, "rb") as file:
+            yield from messages_of(keys.open(Region.in_file(file, *snapshot.sealed)).part(3))
 
 
 def oldest_snapshot(state_dir: Path) -> RaftSnapshot:

@@ -15,10 +15,10 @@ from pathlib import Path
 from ..encoding import Json
 from ..moment import moment_text
 from .history import committed_entries
-from .objects import actions_of, messages_of
+from .objects import actions_of
 from .protobuf import Region
 from .seal import RaftKeys
-from .snapshot import newest_snapshot
+from .snapshot import messages_in, newest_snapshot
 
 _MODES = {3: "Replicated", 4: "Global", 10: "ReplicatedJob", 11: "GlobalJob"}
 _MOUNT_TYPES = {0: "bind", 1: "volume", 2: "tmpfs", 3: "npipe", 4: "cluster"}
@@ -68,10 +68,8 @@ def stored_workloads(state_dir: Path, keys: RaftKeys) -> StoredWorkloads:
             found[kind][written.part(1).text()] = Region.of(written.octets())
 
     snapshot = newest_snapshot(state_dir)
-    if snapshot.index:
-        with open(snapshot.path, "rb") as file:
-            for kind, written in messages_of(keys.open(Region.in_file(file, *snapshot.sealed)).part(3)):
-                apply("create", kind, written)
+    for kind, written in messages_in(snapshot, keys):
+        apply("create", kind, written)
     for index, sealed in committed_entries(state_dir):
         if index > snapshot.index:
             for change in actions_of(keys.open(sealed)):

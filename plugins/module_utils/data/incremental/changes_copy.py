@@ -114,16 +114,7 @@ class ChangesCopy:
         return True
 
     def make(self, *, attempted: str, timeout: float) -> None:
-        deadline = time.monotonic() + timeout
-
-        def seconds_left() -> float:
-            left = deadline - time.monotonic()
-            if left <= 0:
-                raise CopyFailed(
-                    attempted, f"it did not finish within {timeout:.0f} s", trees.DISK_REMEDY, expired=True
-                )
-            return left
-
+        seconds_left = partial_trees.countdown(timeout, attempted=attempted)
         try:
             further_names, allocated = self._find_changes(seconds_left)
             if not self._is_clone:

@@ -83,6 +83,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 )
 
 PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
+#: The results that _opened_points() reads.
+_OPENED = ("__backup_data_info", "__backup_data_plan", "__backup_data_searched", "__backup_data_opened")
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -214,14 +216,7 @@ def _unmatched(points: t.Sequence[NewPoint]) -> list[str]:
     return [problem for problem, is_matched in matches.items() if not is_matched]
 
 
-@PLANNER.phase(
-    required=[
-        "__backup_data_info",
-        "__backup_data_plan",
-        "__backup_data_searched",
-        "__backup_data_opened",
-    ]
-)
+@PLANNER.phase(required=_OPENED)
 def transfers(play: Play) -> TransfersPlan:
     """Assign each node its uploads, now that the lineages are known from the repository."""
     decided = TransfersPlan()
@@ -230,17 +225,7 @@ def transfers(play: Play) -> TransfersPlan:
     return decided
 
 
-@PLANNER.phase(
-    required=[
-        "__backup_data_info",
-        "__backup_data_plan",
-        "__backup_data_searched",
-        "__backup_data_opened",
-        "__backup_data_archived",
-        "__backup_data_fetched",
-        "__backup_data_saved",
-    ]
-)
+@PLANNER.phase(required=[*_OPENED, "__backup_data_archived", "__backup_data_fetched", "__backup_data_saved"])
 def manifests(play: Play) -> ManifestsPlan:
     """Build each swarm's manifest from its archive and the snapshots that its nodes have stored."""
     decided = ManifestsPlan()
@@ -296,10 +281,7 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
 
 @PLANNER.phase(
     required=[
-        "__backup_data_info",
-        "__backup_data_plan",
-        "__backup_data_searched",
-        "__backup_data_opened",
+        *_OPENED,
         "__backup_data_archived",
         "__backup_data_saved",
         "__backup_data_stored",

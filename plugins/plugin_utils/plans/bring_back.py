@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, ObjectOutcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bring_back import BringBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -87,10 +86,8 @@ def report(play: Play) -> Plan:
     return summary
 
 
-def expected_applications(play: Play) -> Expected:
-    return recreation.expected_applications(play)
-
-
 add_application_check(
-    PLANNER, expected_applications, required=["__swarm_info", "__swarm_plan", "__swarm_found", "__swarm_made"]
+    PLANNER,
+    recreation.expected_applications,
+    required=["__swarm_info", "__swarm_plan", "__swarm_found", "__swarm_made"],
 )

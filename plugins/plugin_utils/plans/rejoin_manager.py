@@ -87,7 +87,7 @@ def plan(play: Play) -> RejoinPlan:
             raise refusal
     if rejoins:
         node_changes.require_joinable(attempted, swarm.view, info)
-    address = _advertise_address(play.infos[target], play.address_of(target), target, swarm, replaced)
+    address = _advertise_address(play.infos[target], play.address_of(target), swarm, replaced)
     join = joining.plan_join(play, target, swarm.view, replaced, rejoin=rejoins, address=address, attempted=attempted)
     describe = _describe_rejoin if rejoins else _describe_cleanup
     lines, intent = describe(target, info, swarm, replaced)
@@ -200,7 +200,7 @@ def _has_address_of(info: HostInfo, node: Node) -> bool:
     return not node.places.isdisjoint(info.aliases | info.own_addresses)
 
 
-def _advertise_address(info: HostInfo, inventory_address: str, target: str, swarm: Swarm, replaced: list[Node]) -> str:
+def _advertise_address(info: HostInfo, inventory_address: str, swarm: Swarm, replaced: list[Node]) -> str:
     """The address to advertise: that of the inventory; none if the host remembers one; else one that its nodes had."""
     if inventory_address or joining.previous_network(info, swarm.cluster_id).advertise_address:
         return inventory_address

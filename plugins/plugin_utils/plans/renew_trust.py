@@ -151,7 +151,7 @@ def archives(play: Play) -> ArchivesPlan:
     for swarm in swarms_of(play.host_infos("now")):
         up_to_date = []
         for host in swarm.infos:
-            current, outdated = _classify_archives(play.outcome("listed", BackupInfo, host), host, _root_ca(swarm))
+            current, outdated = _classify_archives(play.outcome("listed", BackupInfo, host), _root_ca(swarm))
             up_to_date += current
             for key, paths in outdated.items():
                 result.lines.append(f"archives on {host} with the old keys, opened by {key}: {', '.join(paths)}")
@@ -239,9 +239,7 @@ def _was_renewed(renewals: t.Mapping[str, Outcome[CaResult]], swarm: Swarm) -> b
     return any(outcome.changed for outcome in _ca_outcomes(renewals, swarm))
 
 
-def _classify_archives(
-    listed: Outcome[BackupInfo], host: str, root_ca: RootCa
-) -> tuple[list[ArchiveInfo], dict[str, list[str]]]:
+def _classify_archives(listed: Outcome[BackupInfo], root_ca: RootCa) -> tuple[list[ArchiveInfo], dict[str, list[str]]]:
     """Return a host's archives with the current root CA, and the paths of the swarm's others by key fingerprint."""
     listing = if_returned(listed, BackupInfo)
     if not listing:

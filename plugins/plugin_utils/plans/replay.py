@@ -17,7 +17,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, ObjectOutcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import (
@@ -242,10 +241,8 @@ def _object_report(play: Play, held_back: t.Container[str]) -> Plan:
     return summary
 
 
-def expected_applications(play: Play) -> Expected:
-    return recreation.expected_applications(play)
-
-
 add_application_check(
-    PLANNER, expected_applications, required=["__swarm_info", "__swarm_plan", "__swarm_found", "__swarm_made"]
+    PLANNER,
+    recreation.expected_applications,
+    required=["__swarm_info", "__swarm_plan", "__swarm_found", "__swarm_made"],
 )

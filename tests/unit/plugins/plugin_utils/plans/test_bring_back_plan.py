@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import ObjectOutcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_back
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, info, node, play
 
 WORDS: dict[str, Any] = {"bring_back": ["stack/shop"], "swarm_archive": ""}
@@ -132,4 +133,4 @@ def test_a_service_that_stays_stopped_fails_a_run_with_nothing_to_do(reason: str
 def test_a_rerun_that_creates_nothing_still_expects_the_services_to_work() -> None:
     rerun = task_results("found", {"objects": [], "lacking_tasks": ["web"]})
     rerun.register("plan", {"m1": bring_back.plan(rerun).result_fields() | {"host": "m2"}})
-    assert bring_back.expected_applications(rerun).services == ["web"]
+    assert recreation.expected_applications(rerun).services == ["web"]

@@ -8,5 +8,5 @@ bugfixes:
     engine. The copy from before is still kept, as a precaution.
 minor_changes:
   - >-
-    restore, restore_data, restore_files, replay - with the summary callback, a plan offers the copies that are kept
-    only as a precaution if you add ``-v``.
+    restore, restore_data, restore_files, replay - a plan offers the copies that are kept as a precaution only with
+    ``-v``, unless their volume fails verification or had a loss after a crash.

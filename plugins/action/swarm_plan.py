@@ -117,7 +117,7 @@ class ActionModule(ActionBase):
             _confirmation(operation, plan.pinned, commands) if shown.result.get(CONFIRMATION_REQUIRED) else None
         )
         if SUMMARY_IS_ACTIVE.is_set():
-            digest = digest_of(plan, names, shown.heading, commands.complete, is_verbose=self._display.verbosity > 0)
+            digest = digest_of(plan, names, shown.heading, commands.complete, is_verbose=play.is_verbose)
             if any(role not in (operation, SHARED_ROLE) for role in settings.roles):
                 digest.mark_as_intermediate()
             digest.next_step = confirmation or digest.next_step
@@ -170,6 +170,7 @@ class ActionModule(ActionBase):
             variables={host: self._of_inventory(operation, host, known, settings) for host, known in variables.items()},
             check=bool(self._task.check_mode),
             now=time.time(),
+            is_verbose=self._display.verbosity > 0,
             settings=play_settings,
         ).for_hosts(hosts)
         if phase.subject is None:

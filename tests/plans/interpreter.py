@@ -531,7 +531,7 @@ class Run:
         plugin = swarm_plan.ActionModule.__new__(swarm_plan.ActionModule)
         plugin._task = SimpleNamespace(args=options, run_once=True, no_log=False, check_mode=self.check)
         plugin._templar = SimpleNamespace(template=lambda value: value)
-        plugin._display = SimpleNamespace(display=self.lines.append)
+        plugin._display = SimpleNamespace(display=self.lines.append, verbosity=0)
         plugin._loader = None
         answer: Json = plugin.run(task_vars=variables)
         self.answers.update(answer.get("ansible_stats", {}).get("data", {}))

@@ -83,6 +83,7 @@ class Play:
     dropped: t.Sequence[str] = ()
     escrow_refusal: Refused | None = None  #: why the escrow cannot take a new key, although it can be read
     command: str = ""  #: repeats this run; empty if that would show a secret
+    is_verbose: bool = False  #: whether the run has -v
     settings: PlaySettings | None = None  #: those of each host; without them, all hosts have `options`
     chosen: SwarmSettings | None = None  #: where `options` come from
 

@@ -15,10 +15,17 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_text, moment
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Revision, ServiceDataInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import copied_together
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, Review, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    Copy,
+    CopyBaseline,
+    Point,
+    Review,
+    WriterState,
+    created_of,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import format_points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed, warning, with_brief
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
@@ -145,42 +152,42 @@ def _changed_parts(then: Revision, now: Revision) -> str:
     return " and ".join(part for part, has_changed in changes.items() if has_changed)
 
 
-def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> list[str]:
-    """Offer each copy from before a possible loss. Only the user knows which of them has the wanted data.
-
-    The brief form leaves out the precautions, because a reboot or a restore may cause one for each volume.
-    """
-    lines = list(_offers(play, chosen, copies, with_precautions=True))
-    losses = list(_offers(play, chosen, copies, with_precautions=False))
-    if lines == losses:
-        return lines
-    return condensed(lines, *losses, "To see the older copies that are kept as a precaution, add -v")
-
-
-def _offers(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy], *, with_precautions: bool) -> t.Iterator[str]:
+def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.Iterator[str]:
+    """Offer each copy from before a possible loss. Only the user knows which of them has the wanted data."""
     point = dataclasses.replace(chosen.point, copies=list(copies))
     review = point.review or Review()
     stored = {listed.id for listed in chosen.points}
     offered = set()
+    has_hidden = False
     for group in copied_together(point):
         restored = [copy.selector for copy in group]
         for copy in group:
-            for kept in review.of(copy.lineage).kept:
-                if kept.is_precaution and not with_precautions:
+            baseline = review.of(copy.lineage)
+            for kept in baseline.kept:
+                if kept.point not in stored or kept.point >= (copy.point or point.id):
                     continue
-                if kept.point in stored and kept.point < (copy.point or point.id):
-                    offered.add(copy.lineage)
-                    named = {copy.selector: kept.point}
-                    is_plan = not play.options.get("confirmed")
-                    how = f"add {_points_option(named)}" if is_plan else _command(play, named, restored)
-                    yield (
-                        f"{point.describe(copy)} has a kept copy in {kept.point} ({size_text(kept.size)}, "
-                        f"{_age(play, kept.point)}), from before {kept.reason}. To take it, {how}"
-                    )
+                if kept.is_precaution and not (play.is_verbose or _may_need_precautions(baseline)):
+                    has_hidden = True
+                    continue
+                offered.add(copy.lineage)
+                named = {copy.selector: kept.point}
+                is_plan = not play.options.get("confirmed")
+                how = f"add {_points_option(named)}" if is_plan else _command(play, named, restored)
+                yield (
+                    f"{point.describe(copy)} has a kept copy in {kept.point} ({size_text(kept.size)}, "
+                    f"{_age(play, kept.point)}), from before {kept.reason}. To take it, {how}"
+                )
         if len(group) > 1 and any(copy.lineage in offered for copy in group):
             yield f"{' and '.join(map(point.describe, group))} were copied together, so an option for one also takes the rest from its point"
     if len(offered) > 1 and not play.options.get("confirmed"):
         yield "To take the kept copies of several volumes, join their entries with commas in one option"
+    if has_hidden and not play.options.get("confirmed"):
+        yield "To see the older copies that are kept only as a precaution, add -v"
+
+
+def _may_need_precautions(baseline: CopyBaseline) -> bool:
+    """Whether a precaution may be the only sound copy: the data fails verification, or a loss has followed a crash."""
+    return bool(baseline.failing_since) or any(kept.writers is not WriterState.WELL for kept in baseline.losses)
 
 
 def _points_option(named: t.Mapping[str, str]) -> str:

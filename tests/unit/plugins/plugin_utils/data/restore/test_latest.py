@@ -17,7 +17,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import brief_of
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, mount
@@ -63,9 +62,11 @@ def by_name(swarm, *names, wanted="latest"):
     return {copy.source: swarm.content_of(copy)[1] for copy in CopyChoice(point, {}).selected(selectors, (), "")}
 
 
-def plan_of(swarm, command="", **options):
+def plan_of(swarm, command="", *, is_verbose=False, **options):
     chosen = history.read_chosen(swarm.catalog(), history.Wanted(), [])
-    play = dataclasses.replace(hosts.play({}, **options), now=swarm.now.timestamp(), command=command)
+    play = dataclasses.replace(
+        hosts.play({}, **options), now=swarm.now.timestamp(), command=command, is_verbose=is_verbose
+    )
     return point_lines(play, chosen, chosen.point.copies)
 
 
@@ -283,18 +284,35 @@ def test_each_kept_copy_has_an_option_that_takes_it(swarm, is_confirmed):
     assert sorted(restored) == [("inbox", 4, 2, 2), ("media", 4, 3, 3), ("photos", 1, 4, 4), ("photos", 3, 4, 4)]
 
 
+def add_failed_task(swarm, service):
+    tasks = swarm.apps[service].tasks
+    tasks.append({**tasks[0], "ID": "ended", "DesiredState": "shutdown", "Status": {"State": "failed"}})
+
+
+def offers(plan):
+    return sorted(line.rpartition("swarm_data_points=volume/")[2] for line in plan if "To take it" in line)
+
+
 @pytest.mark.parametrize("photos", [5000, 0], ids=["no loss", "a loss"])
-def test_precautions_are_offered_only_in_the_full_plan(swarm, photos):
+def test_precautions_are_offered_only_with_verbosity(swarm, photos):
     with_inbox(swarm)
     swarm.run("photos", "w1")
-    night(swarm, 1, {"photos": 5000})
-    tasks = swarm.apps["paper"].tasks
-    tasks.append({**tasks[0], "ID": "rebooted", "DesiredState": "shutdown", "Status": {"State": "failed"}})
+    first = night(swarm, 1, {"photos": 5000})
+    add_failed_task(swarm, "paper")
     night(swarm, 2, {"photos": photos})
-    plan = plan_of(swarm)
-    brief = [text for line in plan for text in brief_of(line)]
-    losses = [] if photos else ["photos"]
-    assert sorted(line.split()[1] for line in plan if "To take it" in line) == ["inbox", "media", *losses]
-    assert [line.split()[1] for line in brief if "To take it" in line] == losses
-    assert sum("-v" in line.split() for line in brief) == 1
-    assert not any("copied together" in line or "several volumes" in line for line in brief)
+    plain = plan_of(swarm)
+    verbose = plan_of(swarm, is_verbose=True)
+    losses = [] if photos else [f"photos={first}"]
+    assert offers(plain) == losses
+    assert offers(verbose) == [f"inbox={first}", f"media={first}", *losses]
+    assert [sum(line.endswith("add -v") for line in plan) for plan in (plain, verbose)] == [1, 0]
+    assert not any("copied together" in line or "several volumes" in line for line in plain)
+
+
+def test_the_copy_from_before_a_crash_is_offered_with_that_from_before_a_fresh_setup(swarm):
+    with_inbox(swarm)
+    sound = night(swarm, 1, {"media": 5000})
+    add_failed_task(swarm, "paper")
+    corrupt = night(swarm, 2)
+    night(swarm, 3, {"media": 100})
+    assert offers(plan_of(swarm)) == [f"media={sound}", f"media={corrupt}"]

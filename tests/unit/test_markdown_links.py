@@ -125,5 +125,12 @@ def test_title_of_a_topic_begins_with_its_file_name(name: str) -> None:
 def test_architecture_names_existing_paths() -> None:
     paths = re.findall(r"`(\w+/[\w/.]*)`", prose(COLLECTION / "docs/development/architecture.md"))
     assert paths
-    bases = (".", "plugins", "plugins/plugin_utils", "plugins/plugin_utils/data", "plugins/module_utils")
+    bases = (
+        ".",
+        "plugins",
+        "plugins/plugin_utils",
+        "plugins/plugin_utils/data",
+        "plugins/module_utils",
+        "plugins/module_utils/operations",
+    )
     assert [path for path in paths if not any((COLLECTION / base / path).exists() for base in bases)] == []

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The options that say where archives are kept. Matches PLACE_ARGUMENTS of archive/places.py."""
+"""The options that say where archives are kept. With restic.repository, PLACE_ARGUMENTS of archive/places.py."""
 
 from __future__ import annotations
 

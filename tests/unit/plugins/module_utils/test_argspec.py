@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.tests.unit.documented import fragment
 
 
 @pytest.mark.parametrize(
-    ("arguments", "name"),
+    ("arguments", "names"),
     [
         (argspec.DOCKER, "docker"),
         (argspec.DAEMON, "daemon"),
@@ -25,11 +25,13 @@ from ansible_collections.quorate.swarm.tests.unit.documented import fragment
         (argspec.WAIT, "timeouts.wait"),
         (argspec.SETTLE, "timeouts.settle"),
         (argspec.DEAD_MAN, "timeouts.dead_man"),
-        (PLACE_ARGUMENTS, "place"),
+        (PLACE_ARGUMENTS, "place restic.repository"),
     ],
 )
-def test_fragment_and_arguments_agree(arguments: dict[str, Any], name: str) -> None:
-    documented = fragment(f"quorate.swarm.{name}")
+def test_fragment_and_arguments_agree(arguments: dict[str, Any], names: str) -> None:
+    documented = {}
+    for name in names.split():
+        documented.update(fragment(f"quorate.swarm.{name}"))
     for name, option in arguments.items():
         for key in ("type", "default", "aliases", "choices"):
             assert documented[name].get(key) == option.get(key), (name, key)

@@ -15,7 +15,12 @@ swarm_surveys:
       max: 8760
       required: false
   backup:
-    - question_name: Allow a brief control plane outage in a single-manager swarm?
+    - question_name: Backup method (cold stops the engine of one manager)
+      variable: backup_method
+      type: multiplechoice
+      choices: [auto, cold, hot]
+      required: false
+    - question_name: Allow a cold backup of a swarm's only manager, with a brief control plane outage?
       variable: backup_allow_control_plane_outage
       type: multiplechoice
       choices: ["false", "true"]
@@ -121,7 +126,7 @@ swarm_surveys:
       default: "false"
       required: true
   restore:
-    - question_name: Recovery point, to restore the data too (latest, an ID or a time)
+    - question_name: Recovery point (empty to plan the newest backup; then confirm the one that the plan names)
       variable: swarm_recovery_point
       type: text
       required: false
@@ -130,15 +135,15 @@ swarm_surveys:
       variable: restore_nodes
       type: text
       required: false
-    - question_name: Host to restore on (optional with a recovery point)
+    - question_name: Host to restore on (empty for the one with the name of the archived manager)
       variable: restore_host
       type: text
       required: false
-    - question_name: Path of the archive (empty with a recovery point)
+    - question_name: Archive, instead of a recovery point (latest, a file name or a path)
       variable: swarm_archive
       type: text
       required: false
-    - question_name: Inventory host that stores the archive (empty for the restore host)
+    - question_name: Inventory host that has this path (empty for an off-site archive)
       variable: swarm_archive_on
       type: text
       required: false

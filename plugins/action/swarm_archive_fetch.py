@@ -27,7 +27,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import entry_at, source_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
+    allows_become,
+    entry_at,
+    source_options,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
@@ -110,7 +114,10 @@ class ActionModule(ActionBase):
         settings = CompatSettings.of(self, task_vars)
         options = dict(options)
         if "place" in options:
-            options.update(source_options(entry_at(settings.get("swarm_copies"), options.pop("place"))))
+            entry = entry_at(settings.get("swarm_copies"), options.pop("place"))
+            options.update(source_options(entry))
+            if not allows_become(entry):  # the task keyword alone would lose against ansible_become
+                self._connection.set_become_plugin(None)
         if is_path(archive) or names_place(options):
             return options
         if restic := settings.get("swarm_archive_restic"):

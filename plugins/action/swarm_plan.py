@@ -20,7 +20,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation, planners
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.confirming_command import (
-    confirming_command,
     repeated_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import (
@@ -43,6 +42,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_settin
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import Attendance
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options, flow, is_plain
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import BORROWED, Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
@@ -226,12 +226,13 @@ class ActionModule(ActionBase):
 def _confirmation(operation: str, pinned: Json, commands: PrintedCommands) -> NextStep:
     variable = f"{operation}_confirmed"
     if commands.is_job:
-        variables = "\n".join(f"{name}: {value}" for name, value in {variable: "true", **pinned}.items())
-        return NextStep("carry out the plan, launch a job with the same limit and variables, and", variables)
-    options = "".join(f" -e {name}={value}" for name, value in pinned.items())
-    if command := confirming_command(variable, context.CLIARGS, commands.access_options()):
-        return NextStep("carry out the plan", command + options)
-    return NextStep("carry out the plan, repeat your command with", f"-e {variable}=true{options}")
+        lines = [f"{variable}: true"]
+        lines += [f"{name}: {value if is_plain(value) else flow(value)}" for name, value in pinned.items()]
+        return NextStep("carry out the plan, launch a job with the same limit and variables, and", "\n".join(lines))
+    options = as_options({**pinned, variable: "true"})
+    if command := repeated_command(context.CLIARGS, commands.access_options()):
+        return NextStep("carry out the plan", f"{command} {options}")
+    return NextStep("carry out the plan, repeat your command with", options)
 
 
 def find_phase(operation: str, name: str) -> PlannerPhase:

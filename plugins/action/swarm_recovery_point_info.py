@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ansible.plugins.action import ActionBase
@@ -48,29 +49,30 @@ class ActionModule(ActionBase):
             if args["with_copies"] and not settings.get(USE_COPY):
                 configured = _all_repositories(settings)
             else:
-                configured = [(MAIN, repository_in_use(settings))]
+                configured = [(MAIN, "", repository_in_use(settings))]
         except Refused as error:
             return {**result, **failure(error)}
         overviews = []
-        for name, repository in configured:
+        for name, use_copy, repository in configured:
             if isinstance(repository, SwarmError):
                 overviews.append(RepositoryOverview(name, [], [str(repository)]))
             elif args["names_only"]:
                 overviews.append(RepositoryOverview(str(repository), [], []))
             else:
-                overviews.append(read_overview(repository, inspect=args["inspect"], cluster_id=cluster_id))
+                overview = read_overview(repository, inspect=args["inspect"], cluster_id=cluster_id)
+                overviews.append(dataclasses.replace(overview, use_copy=use_copy))
         return {**result, **encode(Overviews(overviews))}
 
 
-def _all_repositories(settings: Settings) -> list[tuple[str, Repository | SwarmError]]:
-    """Describe every configured repository.
+def _all_repositories(settings: Settings) -> list[tuple[str, str, Repository | SwarmError]]:
+    """Return every configured repository, after its label and the value of swarm_data_use_copy that selects it.
 
     An invalid repository, such as one without its password file, does not hide the others.
     """
-    copies = [(copy.label, copy.parsed) for copy in copies_of(settings.get(COPIES))]
+    copies = [(copy.label, copy.selector, copy.parsed) for copy in copies_of(settings.get(COPIES))]
     if not settings.get(MAIN):
         return copies
     try:
-        return [(MAIN, main_repository(settings)), *copies]
+        return [(MAIN, "", main_repository(settings)), *copies]
     except Refused as error:
-        return [(MAIN, error), *copies]
+        return [(MAIN, "", error), *copies]

@@ -58,6 +58,10 @@ repositories:
     name: {description: "Its name, or its address without credentials.", type: str}
     problems: {description: What could not be read., type: list, elements: str}
     damage: {description: "Its known damage, with the commands that repair it.", type: str, version_added: 1.2.0}
+    use_copy:
+      description: The value of C(swarm_data_use_copy) that selects it. Empty for the repository that the run reads.
+      type: str
+      version_added: 1.5.0
     points:
       description: Its recovery points, newest first.
       type: list

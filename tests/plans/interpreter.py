@@ -41,10 +41,13 @@ from simulated_swarm import Json, World
 from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_plan, swarm_recovery_point
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing, FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import main_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+    main_repository,
+    repository_in_use,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
@@ -459,7 +462,8 @@ class Run:
                 options = module_options(name.removeprefix("swarm_"), options, settings_of(variables))
             is_transfer = options.get("state", "restored") in ("restored", "downloaded")
             if name.startswith("swarm_data_") and "transfer_timeout" in defaults_of(name) and is_transfer:
-                options = {**main_repository(settings_of(variables)).node_options(), **options}
+                choose = main_repository if name == "swarm_data_backup" else repository_in_use
+                options = {**choose(settings_of(variables)).node_options(), **options}
             answer = self._module(name, options, target, check)
         except Failed as error:
             answer = {"failed": True, **error.answer}
@@ -469,6 +473,10 @@ class Run:
 
     def _module(self, name: str, options: Json, host: str, check: bool) -> Json:
         """A module of the collection, with the keys of the escrow, as its action plugin runs it."""
+        if name == "swarm_archive_fetch" and "archive" not in options:
+            directory = options.get("directory", "/var/backups/quorate-swarm")
+            names = sorted(file.name for file in path_on(self.world, host, directory).glob("swarm_*"))
+            return encode(ArchiveListing([f"{directory}/{name}" for name in reversed(names)], {}, directory))
         if name in ("swarm_archive_fetch", "swarm_archive_copy"):
             path, checksum = options["archive"], ""  # all hosts see the files of the test
             if options.get("to") == "localhost":

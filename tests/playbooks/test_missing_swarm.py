@@ -97,8 +97,12 @@ def test_a_limited_restore_names_a_way_out_that_works(site: Site) -> None:
     site.world.add_swarm(BLUE, ["b1"])
     options = (f"swarm_archive={site.add_archive('m1')}", "restore_host=m1", "restore_confirmed=true")
     site.world.lose("m1")
-    assert "run without --limit" in site.play("restore", *options, "--limit=m1").output
-    run = site.play("restore", *options)
+    refusal = site.play("restore", *options, "--limit=m1")
+    assert (
+        "put m1 into a new inventory group own_managers, and add -e swarm_managers_group=own_managers" in refusal.output
+    )
+    site.groups["own_managers"] = {"hosts": {"m1": None}}
+    run = site.play("restore", *options, "--limit=m1", "swarm_managers_group=own_managers")
     assert run.status == 0, run.output
 
 

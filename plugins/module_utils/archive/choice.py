@@ -101,7 +101,8 @@ def choose_among(wanted: str, archives: t.Mapping[str, str], where: str, cluster
         remedy = "Check swarm_backup_directory, swarm_archive_restic and swarm_archive_on"
         raise CopyFailed(f"fetch {wanted}", f"not found in {where}, which contains no archives", remedy)
     if is_latest(wanted):
-        return _latest(archives, cluster_ids)
+        newest = _newest_by_swarm(archives)
+        return newest[only_swarm(newest, cluster_ids)]
     if wanted not in archives:
         cause = f"not found in {where}, which contains {abridged(archives)}"
         raise CopyFailed(f"fetch {wanted}", cause, "Specify one of these archives")
@@ -132,24 +133,23 @@ def _are_equal(path: str, other: str) -> bool:
     return os.path.samefile(path, other) or filecmp.cmp(path, other, shallow=False)
 
 
-def _latest(archives: t.Mapping[str, str], cluster_ids: t.Sequence[str]) -> str:
-    """Choose the newest archive of the swarm that is meant, from names that are sorted newest first.
+def only_swarm(newest: t.Mapping[str, str], cluster_ids: t.Sequence[str], noun: str = "archive") -> str:
+    """Return the ID of the swarm that `latest` means, given the newest backup of each swarm.
 
     Raises:
-        Refused: None of the given swarms has an archive, or more than one has.
+        Refused: None of the given swarms has a backup, or more than one has.
     """
-    newest = _newest_by_swarm(archives)
     candidates = candidate_swarms(newest, cluster_ids)
     if len(candidates) == 1:
-        return newest[candidates[0]]
+        return candidates[0]
     if candidates:
-        cause = f"'latest' is ambiguous, because there are archives of {len(candidates)} swarms"
+        cause = f"'latest' is ambiguous, because there are {noun}s of {len(candidates)} swarms"
     else:
-        cause = f"there is no archive of swarm {' or '.join(cluster_ids)}"
+        cause = f"there is no {noun} of swarm {' or '.join(cluster_ids)}"
     listing = "; ".join(f"swarm {cluster}: {name}" for cluster, name in newest.items())
     raise Refused(
-        "choose the latest archive",
+        f"choose the latest {noun}",
         f"{cause}. The newest of each swarm: {listing}",
-        "Choose a swarm with -e swarm_archive_cluster_id=ID (module option cluster_ids), or name the archive",
+        f"Choose a swarm with -e swarm_archive_cluster_id=ID (module option cluster_ids), or name the {noun}",
         newest=newest,
     )

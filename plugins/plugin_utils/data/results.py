@@ -140,6 +140,7 @@ class ChosenPoint:
     changed: bool = False
     unarchived_services: list[str] = dataclasses.field(default_factory=list)  #: those that an older archive lacks
     earlier_swarms: list[EarlierSwarm] = dataclasses.field(default_factory=list)  #: read only with the archive
+    uses_other_points: bool = False  #: whether its archive, a copy or an image is from another point
 
 
 @dataclasses.dataclass(frozen=True)

@@ -34,20 +34,15 @@ _MAY_BE_SECRET = re.compile(
 )
 
 
-def confirming_command(variable: str, given: t.Mapping[str, t.Any], access_options: t.Sequence[str]) -> str:
-    """Return an empty string if any argument may have a secret. Without it, the command could confirm another plan.
+def repeated_command(given: t.Mapping[str, t.Any], access_options: t.Sequence[str]) -> str:
+    """Return the command of the running playbook, without --check.
+
+    It is empty if any argument may have a secret. Without that argument, the command could confirm another plan.
 
     Args:
-        variable: ROLE_confirmed.
         given: The command line, as Ansible's CLIARGS.
         access_options: The inventory, the login options and the vault options.
     """
-    command = repeated_command(given, access_options)
-    return f"{command} -e {variable}=true" if command else ""
-
-
-def repeated_command(given: t.Mapping[str, t.Any], access_options: t.Sequence[str]) -> str:
-    """The command of the running playbook, without --check; empty if any argument may have a secret."""
     extra_vars = given.get("extra_vars") or ()
     is_playbook = "tags" in given
     is_masked = any(word.endswith("=REPEAT_YOURS") for word in access_options)

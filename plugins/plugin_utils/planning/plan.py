@@ -264,7 +264,7 @@ class Plan:
     lines: list[str] = dataclasses.field(default_factory=list)  #: the report that the operator reads
     steps: Json = dataclasses.field(default_factory=dict)  #: the next step of each host that has one
     intent: str = ""  #: one sentence on what will be done, for the operator to confirm
-    pinned: dict[str, int] = dataclasses.field(default_factory=dict)  #: what a later run must set to get this plan
+    pinned: Json = dataclasses.field(default_factory=dict)  #: what a later run must set to get this plan
     failures: list[str] = dataclasses.field(default_factory=list)  #: why the run fails, shown below the lines
     #: Published to workflows as quorate_OPERATION. Ansible drops the statistics of a failed task, so a plan with
     #: statistics never fails itself: the role's next task fails on the failures in its result.

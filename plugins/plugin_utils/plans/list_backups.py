@@ -1,17 +1,22 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""List the archives and the recovery points of every place that can be read."""
+"""List the archives and the recovery points of every place that can be read, or look for one archive there."""
 
 from __future__ import annotations
 
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import time_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchives
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import archive_search
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.archive_search import ArchiveSource
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import CopyDestination, copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
     Overviews,
@@ -49,6 +54,16 @@ class Destinations(Plan):
 
     entries: list[CopyDestination]
     problem: str = ""  #: why swarm_copies cannot be used
+
+
+@dataclasses.dataclass(kw_only=True)
+class SearchPlan(Plan):
+    places: list[ArchiveSource]
+
+
+@dataclasses.dataclass(kw_only=True)
+class SearchResult(Plan):
+    source: ArchiveSource
 
 
 @dataclasses.dataclass(frozen=True)
@@ -181,3 +196,21 @@ def _add_copies(found: BackupList, play: Play) -> None:
             found.unread.append(UnreadPlace(query.label, "the directory does not exist."))
         else:
             found.add_archives(query.label, outcome, cluster_id)
+
+
+@PLANNER.phase(required=["__swarm_wanted"], scope=Scope.HOST, settings=["copy"])
+def places(play: Play) -> SearchPlan:
+    """Name the places that may have an archive, for roles/swarm/tasks/search.yml."""
+    wanted = play.required("wanted", ArchiveSource)
+    entries = copy_plan(play)
+    if wanted.archive and not (entries and (is_latest(wanted.archive) or time_of_name(wanted.archive))):
+        return SearchPlan(places=[])
+    wanted = dataclasses.replace(wanted, archive=wanted.archive or "latest")
+    return SearchPlan(places=archive_search.places_for(wanted, entries, play.hosts[0]))
+
+
+@PLANNER.phase(required=["__swarm_listed"], scope=Scope.HOST)
+def locate(play: Play) -> SearchResult:
+    """Choose the place from which an archive is fetched."""
+    source, lines = archive_search.locate(archive_search.listings_of(play.outcome("listed", ArchiveListing)))
+    return SearchResult(source=source, lines=lines)

@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.recover_quorum import RecoverQuorumOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.own_groups import groups_remedy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
@@ -42,6 +43,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
     running_managers,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import MAY_RESTART
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import describe_joins, expected_joins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
     WakePlan,
@@ -59,6 +61,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_statu
 PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
 #: Seconds in which a running election usually ends.
 _ELECTION = 10
+_LOST = "recover_quorum_lost_managers"
 _ONLY_STARTED = "Nothing was changed, apart from starting or unlocking engines"
 
 
@@ -224,7 +227,9 @@ def plan(play: Play) -> RecoveryPlan:
     infos = play.latest("swarm_managers_group")
     starts = play.required("wake", WakePlan)
     members = _members(infos)
-    recovery = RecoveryPlan(cluster_id=_only_cluster(infos), began=starts.decided_at, skip_start=starts.skip_start)
+    recovery = RecoveryPlan(
+        cluster_id=_only_cluster(play, infos), began=starts.decided_at, skip_start=starts.skip_start
+    )
     if not play.check:
         recovery.finish = [host for host, info in members.items() if info.facts.stopped_containers]
     recovery.with_quorum = [host for host, info in members.items() if info.state == "manager"]
@@ -243,7 +248,7 @@ def plan(play: Play) -> RecoveryPlan:
         return recovery
     _add_survivor(recovery, infos)
     recovery.network = joining.inventory_network(play, recovery.survivor, play.address_of(recovery.survivor))
-    _add_fencing(recovery, infos, lost, play.shared.swarm_dead_man_timeout)
+    _add_fencing(recovery, play, infos)
     _require_minority(play, recovery, infos)
     if not play.check:
         recovery.through = recovery.force_on = recovery.survivor
@@ -255,6 +260,8 @@ def plan(play: Play) -> RecoveryPlan:
             )
         recovery.lines += preview.impact or ()
     options = play.options_for(RecoverQuorumOptions)
+    if options.join:
+        recovery.lines += describe_joins(expected_joins(play, recovery.survivor, recovery.cluster_id, lost))
     newer_logs = list(_newer_logs(infos))
     recovery.lines += map(warning, newer_logs)
     recovery.intent = " ".join([_intent(recovery, joins=options.join), *newer_logs])
@@ -275,13 +282,21 @@ def _add_completion(recovery: RecoveryPlan, play: Play) -> None:
         recovery.intent = f"The run will bring the missing nodes and services of swarm {recovery.cluster_id} back."
 
 
-def _only_cluster(infos: HostInfos) -> str:
+def _only_cluster(play: Play, infos: HostInfos) -> str:
     clusters = sorted({info.cluster_id for info in _members(infos).values()})
     if not clusters:
         raise _without_survivor("no host has usable swarm state", infos)
     if len(clusters) > 1:
-        raise _refused(f"the hosts belong to the swarms {', '.join(clusters)}: recover each with its own group")
+        remedies = [f"To recover swarm {cluster_id}, {_groups_of(play, cluster_id)}" for cluster_id in clusters]
+        raise _refused(". ".join([f"the hosts belong to the swarms {', '.join(clusters)}", *remedies]))
     return clusters[0]
+
+
+def _groups_of(play: Play, cluster_id: str) -> str:
+    """Say how to confine the run to one swarm."""
+    clusters = {host: info.cluster_id for host, info in play.everybody().items() if info.cluster_id}
+    own = [host for host in clusters if clusters[host] == cluster_id]
+    return groups_remedy(play, own, clusters.keys() - own)
 
 
 def _require_no_partition(members: HostInfos, with_quorum: t.Sequence[str]) -> None:
@@ -333,7 +348,7 @@ def _newer_logs(infos: HostInfos) -> t.Iterator[str]:
             )
 
 
-def _add_fencing(recovery: RecoveryPlan, infos: HostInfos, lost: list[str], dead_man_timeout: int | None) -> None:
+def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
     """Plan to stop the other survivors. Refuse if any further manager may be running."""
     survivor = infos[recovery.survivor]
     fence = fencing.fence_plan(
@@ -342,19 +357,21 @@ def _add_fencing(recovery: RecoveryPlan, infos: HostInfos, lost: list[str], dead
         cluster_id=recovery.cluster_id,
         node_id=survivor.node_id,
         managers=[fencing.KnownNode(node_id, "", address) for node_id, address in survivor.known_managers.items()],
-        lost=lost,
-        variable="recover_quorum_lost_managers",
+        lost=play.options_for(RecoverQuorumOptions).lost_managers,
+        variable=_LOST,
         may_stop=True,
     )
     if fence.reasons:
-        raise _refused(". ".join(fence.reasons))
+        raise Refused(
+            "recover the quorum", f"another manager may be alive. {_ONLY_STARTED}. {fence.refusal(play, _LOST)}"
+        )
     _require_startable(infos, fence.running)
     recovery.stop = fence.running
     recovery.lost = fence.lost
     recovery.fenced = list(survivor.known_managers)
     recovery.skip_start = [host for host in recovery.skip_start if host not in fence.running]
     recovery.lines += [f"{host}: no manager of this swarm runs there" for host in fence.stopped]
-    recovery.restart_after = fencing.restart_after(dead_man_timeout)
+    recovery.restart_after = fencing.restart_after(play.shared.swarm_dead_man_timeout)
 
 
 def _require_minority(play: Play, recovery: RecoveryPlan, infos: HostInfos) -> None:

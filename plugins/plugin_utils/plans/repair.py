@@ -239,8 +239,8 @@ def _add_fencing(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
         variable="repair_lost_managers",
     )
     if fence.reasons:
-        cause = ". ".join(["a manager that does not answer may have a more complete raft store", *fence.reasons])
-        raise Refused(ATTEMPTED, cause, UNCHANGED)
+        cause = f"a manager that does not answer may have a more complete raft store. {UNCHANGED}"
+        raise Refused(ATTEMPTED, f"{cause}. {fence.refusal(play, 'repair_lost_managers')}")
     seconds = fencing.restart_after(play.shared.swarm_dead_man_timeout)
     result.stop = {host: 0 if diagnoses[host].damage else seconds for host in others}
     result.fenced = [node.id for node in known]

@@ -33,6 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     ApplicationsPlan,
     add_application_check,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.archive_search import ArchiveSource
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_data import (
     LateData,
     first_services,
@@ -60,7 +61,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of, with_their_swarms
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
+    describe_states,
+    swarms_of,
+    with_their_swarms,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, parking, replacements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
@@ -88,18 +93,21 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.eng
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
     ANY,
     ArchiveComparison,
-    LostSwarms,
+    BackupSearch,
     Restoration,
     RestorePlan,
     RestoreReport,
     RestoreRequest,
+    RestoreSource,
     RestoreStats,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.source import choose_backup, exact_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import (
     Baseline,
     object_names,
     recovery_verdict,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
 
@@ -107,7 +115,7 @@ def _subject(play: Play) -> list[str]:
     """Return the managers, and the workers that are in their swarm or in none. Other running swarms do not count."""
     if all(info.is_silent for info in play.infos.values()):
         return []
-    target = _select_host(play, None)
+    target = _named_host(play)
     managers = set(play.members("swarm_managers_group"))
     others: set[str] = set()
     for swarm in swarms_of(play.infos):
@@ -119,6 +127,7 @@ def _subject(play: Play) -> list[str]:
 
 
 PLANNER = Planner(settings=["data"], subject=Subject(_subject, ["__restore_info"]))
+_SET_HOST = "Set restore_host to the inventory host that will be the first manager"
 
 
 @PLANNER.phase()
@@ -128,32 +137,54 @@ def mark(play: Play) -> Plan:
 
 
 @PLANNER.phase(required=["__restore_info"], compared=["repository"])
-def lost(play: Play) -> LostSwarms:
-    """Name the swarms that the recovery point may belong to."""
-    return LostSwarms(swarms=_lost_swarms(play.infos, _select_host(play, None), play.options_for(RestoreOptions)))
+def search(play: Play) -> BackupSearch:
+    """Check that the hosts agree on the data repository, and say where to look if no backup is named."""
+    options = play.options_for(RestoreOptions)
+    site = play.shared
+    if options.confirmed and not site.swarm_recovery_point:
+        remedy = (
+            "Set swarm_archive, or swarm_recovery_point to restore the data too. Without restore_confirmed, "
+            "the run plans the newest backup, and prints its command"
+        )
+        raise Refused("restore a swarm", "no archive is named", remedy)
+    reader = _reader(play)
+    swarms = [site.swarm_archive_cluster_id] if site.swarm_archive_cluster_id else _lost_swarms(play)
+    archive_on = "localhost" if site.swarm_archive_on is None else site.swarm_archive_on or reader
+    subject = _subject(play)
+    managers = [host for host in play.members("swarm_managers_group") if host in subject and host not in play.delegates]
+    return BackupSearch(wanted=ArchiveSource("", swarms, archive_on), managers=managers, reader=reader)
 
 
-@PLANNER.phase(required=["__restore_info", "__restore_point"])
+@PLANNER.phase(
+    required=["__restore_info", "__restore_search"],
+    optional=["__restore_local", "__restore_points", "__swarm_places", "__swarm_listed"],
+)
+def source(play: Play) -> RestoreSource:
+    """Decide which backup is read."""
+    if play.shared.swarm_archive or play.shared.swarm_recovery_point:
+        chosen = RestoreSource(swarms=_lost_swarms(play), has_point=bool(play.shared.swarm_recovery_point))
+    else:
+        chosen = choose_backup(play, play.required("search", BackupSearch))
+    if play.settings and (copy := chosen.options.get("swarm_data_use_copy")):
+        play.settings.lend_to_all("swarm_data_use_copy", copy)
+    if not chosen.has_point and not _named_host(play):
+        chosen.reader = _reader(play)
+    return chosen
+
+
+@PLANNER.phase(required=["__restore_info", "__restore_point"], optional=["__restore_identified"])
 def begin(play: Play) -> RestoreRequest:
-    """Validate the options before the archive is fetched."""
+    """Choose restore_host, and validate the options before the archive is transferred."""
     options = play.options_for(RestoreOptions)
     site = play.shared
     chosen = chosen_point(play)
-    host = _select_host(play, chosen)
-    if problem := _host_problem(host, play.infos, play.delegates):
-        remedy = "Set restore_host to the inventory host that will be the first manager"
-        if host in play.delegates:
-            remedy += f", or add {host} to the play's 'hosts'"
-        raise Refused("restore a swarm", problem, remedy)
-    if not site.swarm_archive and not chosen:
-        remedy = "Set swarm_archive, or swarm_recovery_point to restore the data too"
-        raise Refused("restore a swarm", "no archive is named", remedy)
+    host = _named_host(play) or _archived_host(play, chosen)
+    _require_usable(play, host)
     unmet_expectations({}, site.swarm_expect)  # raises if they are malformed
     request = RestoreRequest(
         host=host,
         expect=site.swarm_expect,
         tries=max(1, (site.swarm_wait_timeout or 120) // 3),
-        lost_swarms=_lost_swarms(play.infos, host, options),
         network=joining.inventory_network(play, host, play.address_of(host)),
         recovery_point=chosen.point.id if chosen else "",
         first=first_services(map(str, parse_list(options.first, names=True)), chosen.point) if chosen else [],
@@ -167,33 +198,65 @@ def begin(play: Play) -> RestoreRequest:
     return request
 
 
-def _select_host(play: Play, chosen: ChosenPoint | None) -> str:
-    """The host to restore on: restore_host, the only host of the play, or the one that replaces the archived manager."""
+def _named_host(play: Play) -> str:
+    """Return restore_host, or the only host of the play; else an empty string."""
     named = play.options_for(RestoreOptions).host
     in_play = [host for host in play.hosts if host not in play.delegates]
     if not named and len(in_play) == 1:
         return in_play[0]
-    if not named and chosen:
-        return replacements.first_manager(play, chosen.point)
     return host_names.matching([named.strip()], in_play)[0]
 
 
-def _host_problem(host: str, infos: HostInfos, delegates: t.Container[str]) -> str:
+def _archived_host(play: Play, chosen: ChosenPoint | None) -> str:
+    """Return the host that replaces the archived manager. Raises Refused if there is none."""
+    if chosen:
+        point = chosen.point
+        return replacements.first_manager(
+            play, point.nodes, point.cluster_id, point.archive.node_id if point.archive else ""
+        )
+    found = play.outcome("identified", BackupInfo).value
+    archive = found.archives[0] if found and found.archives else None
+    if archive is None or archive.manifest is None:
+        cause = "no host is named"
+        if archive and archive.problem:
+            cause += f", and the archive does not name its manager ({archive.problem.partition('. ')[0].rstrip('.')})"
+        raise Refused("restore a swarm", cause, _SET_HOST)
+    manifest = archive.manifest
+    return replacements.first_manager(play, replacements.nodes_of(manifest), manifest.cluster.id, manifest.node.id)
+
+
+def _reader(play: Play) -> str:
+    """Return the host whose variables lead to the backups. Raises Refused if it does not answer."""
+    subject = _subject(play)
+    candidates = [host for host in (*play.members("swarm_managers_group"), *play.hosts) if host in subject]
+    answering = [host for host in candidates if host not in play.delegates and not play.infos[host].is_silent]
+    host = _named_host(play) or next(iter(answering), "")
     if not host:
-        return "no host is named"
-    if host not in infos or host in delegates:
-        hosts = [name for name in infos if name not in delegates]
-        return f"{host} is not a manager or worker of this run, which has {abridged(hosts, 20)}"
-    return f"{host}: {infos[host].why}" if infos[host].is_silent else ""
+        remedy = "Set up a host for each manager, with Docker Engine but in no swarm"
+        raise Refused("restore a swarm", f"no host answers ({describe_states(play.infos)})", remedy)
+    _require_usable(play, host)
+    return host
 
 
-def _lost_swarms(infos: HostInfos, host: str, options: RestoreOptions) -> list[str]:
+def _require_usable(play: Play, host: str) -> None:
+    """Raise Refused unless a host of the play has answered."""
+    if host not in play.infos or host in play.delegates:
+        hosts = [name for name in play.infos if name not in play.delegates]
+        remedy = f"{_SET_HOST}, or add {host} to the play's 'hosts'" if host in play.delegates else _SET_HOST
+        cause = f"{host} is not a manager or worker of this run, which has {abridged(hosts, 20)}"
+        raise Refused("restore a swarm", cause, remedy)
+    if play.infos[host].is_silent:
+        raise Refused("restore a swarm", f"{host}: {play.infos[host].why}", _SET_HOST)
+
+
+def _lost_swarms(play: Play) -> list[str]:
     """The swarms that "latest" may refer to: that of restore_host, else those of other hosts that have no quorum."""
-    own = infos[host].cluster_id if host in infos else ""
-    if own and not options.allow_other_cluster:
+    info = play.infos.get(_named_host(play), HostInfo())
+    own = info.cluster_id
+    if own and not play.options_for(RestoreOptions).allow_other_cluster:
         # A swarm that the host has just founded has no backup. compare() then refuses, and names the way out.
-        return [own, ELSE_ANY] if infos[host].state == "manager" else [own]
-    return [swarm.cluster_id for swarm in swarms_of(infos) if not swarm.host and swarm.cluster_id != own]
+        return [own, ELSE_ANY] if info.state == "manager" else [own]
+    return [swarm.cluster_id for swarm in swarms_of(play.infos) if not swarm.host and swarm.cluster_id != own]
 
 
 def _restoration(play: Play) -> Restoration:
@@ -210,7 +273,7 @@ def _restoration(play: Play) -> Restoration:
 
 @PLANNER.phase(
     required=["__restore_info", "__restore_point", "__restore_begin", "__restore_archive"],
-    optional=["__swarm_archive_taken"],
+    optional=["__restore_source", "__swarm_archive_taken"],
 )
 def compare(play: Play) -> ArchiveComparison:
     """Check whether the host already is the archived manager, so that there is nothing to restore."""
@@ -226,6 +289,7 @@ def compare(play: Play) -> ArchiveComparison:
     cluster = manifest.cluster.id
     refuse_own_swarm(restoration, cluster, infos)
     comparison = ArchiveComparison(cluster_id=cluster, lines=[f"Archive {restoration.archive_name} of swarm {cluster}"])
+    comparison.pinned = exact_options(play)
     chosen = chosen_point(play)
     if chosen and not (chosen.is_exact or play.shared.swarm_archive_cluster_id or restoration.options.replace_state):
         comparison.lines += check_earlier_swarms(host, chosen, infos)
@@ -235,7 +299,7 @@ def compare(play: Play) -> ArchiveComparison:
     if restoration.options.replace_state:
         comparison.lines += repetition_warnings(restoration, manifest, infos[host])
     else:
-        if fetched := play.outcome("archive_taken", FetchedArchive, host).value:
+        if fetched := play.outcome("archive_taken", FetchedArchive).value:
             comparison.failures += ambiguous_latest(host, fetched, infos)
         add_host_state(
             comparison,
@@ -251,6 +315,7 @@ def compare(play: Play) -> ArchiveComparison:
 def _add_replacements(comparison: ArchiveComparison, play: Play, restoration: Restoration, manifest: Manifest) -> None:
     """Decide which hosts replace lost nodes, and which data they get."""
     chosen = chosen_point(play)
+    comparison.joins = replacements.join_lines(play, restoration.host, manifest, chosen.point if chosen else None)
     if not chosen and not restoration.options.nodes:
         comparison.namesake = replacements.find_namesake(play, restoration.host, manifest)
         return
@@ -294,7 +359,14 @@ def _add_merged_nodes(comparison: ArchiveComparison, play: Play, specs: Archived
 
 @PLANNER.phase(
     required=["__restore_info", "__restore_begin", "__restore_archive", "__restore_compare", "__restore_checked"],
-    optional=["__restore_point", "__restore_store", "__swarm_data_checked", "__swarm_returning"],
+    optional=[
+        "__restore_source",
+        "__restore_point",
+        "__restore_store",
+        "__swarm_archive_taken",
+        "__swarm_data_checked",
+        "__swarm_returning",
+    ],
 )
 def plan(play: Play) -> RestorePlan:
     """Check that the archive can be restored, and that no other manager of its swarm can be running."""
@@ -308,6 +380,7 @@ def plan(play: Play) -> RestorePlan:
         rotate=_keys_to_rotate(restoration, comparison, other_keys) if play.has_escrow else {},
         other_keys=other_keys,
     )
+    restore.pinned = exact_options(play)
     if restore.rotate and (refusal := play.escrow_refusal):
         restore.rotate = {}
         restore.lines.append(
@@ -321,7 +394,7 @@ def plan(play: Play) -> RestorePlan:
             restore.lines.append(
                 replacements.check_identity(play, restoration.host, comparison.namesake, manifest, specs)
             )
-        checks = RestoreChecks(restoration, play.latest("swarm_managers_group"), play.latest("swarm_workers_group"))
+        checks = RestoreChecks(restoration, play)
         checked = play.outcome("checked", RestoreResult)
         # The task has failed_when: false, so only its message shows a refusal.
         if checked.message or checked.value is None:
@@ -329,6 +402,7 @@ def plan(play: Play) -> RestorePlan:
         else:
             trust = description.trust_warnings(restoration.archive.manifest, checked.value, play.infos)
             checks.add_restore(restore, checked.value, trust)
+            restore.lines += comparison.joins
             if checked.value.point and is_relative(restoration.options.at):
                 restore.pinned["restore_at"] = checked.value.point.index
             restore.restore = not play.check
@@ -338,6 +412,8 @@ def plan(play: Play) -> RestorePlan:
         description.add_completion(restore, restoration.host, previewed_changes(play))
     if restore.rotate and not restore.failures:
         restore.lines.append(description.rotation_line(applies_archive=comparison.verify))
+    if restore.pinned and play.command:  # a choice of content confirms this plan
+        play.command += f" {as_options(restore.pinned)}"
     restore.check_point = restore.tidy and bool(restoration.options.at)
     first = play.required("begin", RestoreRequest).first
     chosen = chosen_point(play)
@@ -348,6 +424,8 @@ def plan(play: Play) -> RestorePlan:
         comparison.data,
         LateData.of(play, comparison.data.hosts, restoration.host, guarded_mounts, first, registries),
     )
+    if searched := play.outcome("source", RestoreSource).value:
+        restore.lines[:0] = searched.notes
     return restore
 
 

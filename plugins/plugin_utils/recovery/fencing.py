@@ -18,12 +18,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import S
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import LEFT_OUT
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.own_groups import groups_remedy
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import LEFT_OUT, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import has_damaged_store
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import ad_hoc_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _IF_LOST = "if it is permanently powered off or wiped, name"
-_IF_LEFT_OUT = "run without --limit, or name a group of only this swarm's managers with -e swarm_managers_group=GROUP"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,6 +49,24 @@ class Fence:
     running: list[str] = dataclasses.field(default_factory=list)  #: hosts that must be stopped first
     lost: list[str] = dataclasses.field(default_factory=list)  #: names that were accepted as lost
 
+    def __post_init__(self) -> None:
+        self.blocking: list[_Unverified] = []  #: the unverified managers that were not declared lost
+
+    def refusal(self, play: Play, variable: str) -> str:
+        """Return the reasons, and how the operator gets further. `variable` declares managers lost."""
+        sentences = list(self.reasons)
+        silent = [manager.name for manager in self.blocking if manager.name]
+        if any(manager.is_stranger for manager in self.blocking):
+            left_out = [host for host, info in play.everybody().items() if info.raw == LEFT_OUT]
+            remedy = groups_remedy(play, play.hosts, left_out)
+            sentences.append(f"If the inventory has several swarms, {remedy}. Otherwise extend --limit")
+        elif len(silent) == len(self.reasons) and play.command and play.needs_confirmation:
+            command = f"{play.command} {as_options({variable: ','.join([*self.lost, *silent])})}"
+            sentences.append(
+                f"Once you have made sure that {', '.join(silent)} will stay off, print the plan: {command}"
+            )
+        return ". ".join(sentences)
+
 
 @dataclasses.dataclass(frozen=True)
 class _Unverified:
@@ -55,6 +74,8 @@ class _Unverified:
 
     aliases: set[str]
     reason: str
+    name: str = ""  #: the alias to suggest for that; empty if nothing suggests that the manager is gone
+    is_stranger: bool = False  #: whether it is outside the run, and the swarm knows no manager of its name or address
 
 
 def aliases_of(host: str, info: HostInfo, nodes: t.Iterable[KnownNode]) -> set[str]:
@@ -91,9 +112,15 @@ def fence_plan(
     aliases = {host: aliases_of(host, info, managers) for host, info in infos.items() if host != target}
     for host in sorted(aliases):
         info = infos[host]
-        if info.is_silent:
-            why = f"{info.why}; {_IF_LEFT_OUT}" if info.raw == LEFT_OUT else info.why
-            unverified.append(_Unverified(aliases[host], f"{host}: {why}; {_IF_LOST} it in {variable}"))
+        if info.raw == LEFT_OUT and all(aliases[host].isdisjoint(manager.aliases) for manager in managers):
+            unverified.append(_Unverified(aliases[host], f"{host}: {info.why}", is_stranger=True))
+        elif info.raw == LEFT_OUT:
+            unverified.append(
+                _Unverified(aliases[host], f"{host}: {info.why}; add it there; {_IF_LOST} it in {variable}")
+            )
+        elif info.is_silent:
+            name = host if info.state == "unreachable" else ""
+            unverified.append(_Unverified(aliases[host], f"{host}: {info.why}; {_IF_LOST} it in {variable}", name))
         elif _runs_no_manager(info) or info.cluster_id not in ("", cluster_id):
             fence.stopped.append(host)
         elif info.state == "daemon_down" and not (may_stop and _may_start_again(info)):
@@ -184,6 +211,7 @@ def _unverified_outsiders(
             manager.aliases,
             f"manager {manager.hostname or manager.id} ({manager.address}) of the swarm {symptom} and {outside}, "
             f"so it may still be running; {_IF_LOST} its address in {variable}",
+            manager.address,
         )
 
 
@@ -193,7 +221,8 @@ def _accept_lost(
     """Record the unverified managers that were declared lost, and add a reason for each of the others."""
     declared = set(host_names.matching(lost, names))
     fence.lost = sorted(declared.intersection(alias for manager in unverified for alias in manager.aliases))
-    fence.reasons += [manager.reason for manager in unverified if manager.aliases.isdisjoint(declared)]
+    fence.blocking = [manager for manager in unverified if manager.aliases.isdisjoint(declared)]
+    fence.reasons += [manager.reason for manager in fence.blocking]
     unknown = sorted(declared - names)
     if fence.reasons and unknown:
         fence.reasons.append(f"{variable} names {', '.join(unknown)}, but no manager has that name")

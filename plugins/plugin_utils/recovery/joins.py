@@ -39,6 +39,34 @@ def lost_hosts(play: Play) -> list[str]:
     return host_names.hosts_named(lost, play.latest("swarm_managers_group"))
 
 
+def expected_joins(
+    play: Play, first: str, cluster_id: str, lost: t.Sequence[str], node_ids: t.Container[str] | None = None
+) -> dict[str, Role]:
+    """Return the hosts that add_joins() will join once `first` is the only manager, each with its role.
+
+    A worker of the swarm reconnects instead, unless it is missing from `node_ids`, the nodes that the manager will know.
+    """
+    managers = play.latest("swarm_managers_group")
+    excluded = {first, *host_names.hosts_named(lost, managers)}
+    roles: dict[str, Role] = {}
+    for host, info in {**managers, **play.latest("swarm_workers_group")}.items():
+        if host in excluded or info.is_silent or info.cluster_id not in ("", cluster_id):
+            continue
+        is_worker = info.state == "worker" or info.state_directory.role == "worker"
+        if not (info.cluster_id and is_worker and (node_ids is None or info.node_id in node_ids)):
+            roles[host] = "manager" if host in managers else "worker"
+    return roles
+
+
+def describe_joins(roles: t.Mapping[str, Role]) -> list[str]:
+    """Return a line for each role that a host will join in."""
+    lines = []
+    for role in t.get_args(Role):
+        if hosts := [host for host in roles if roles[host] == role]:
+            lines.append(f"Will join {', '.join(hosts)} as {f'{role}s' if len(hosts) > 1 else f'a {role}'}")
+    return lines
+
+
 def add_joins(plan: JoinsPlan, play: Play, role: Role, view: HostInfo, *, skip: t.Container[str] = ()) -> None:
     """Add the joins of one role's hosts to a plan. `view` is what a manager reports about the swarm."""
     play = _with_known_hosts(play)

@@ -16,7 +16,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_sw
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.own_groups import groups_remedy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import joins
 
 
 def _matched(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, host: str = "") -> Succession:
@@ -31,15 +33,14 @@ def _matched(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, host: st
     return succession
 
 
-def first_manager(play: Play, point: Point) -> str:
-    """The host that replaces the archived manager of a recovery point. Raises Refused if there is none."""
-    archived = point.archive.node_id if point.archive else ""
-    succession = _matched(play, point.nodes, point.cluster_id)
+def first_manager(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, archived: str) -> str:
+    """Return the host that replaces the archived manager, given by its node ID. Raises Refused if there is none."""
+    succession = _matched(play, nodes, cluster_id)
     succession.refuse_host_elsewhere(archived)
     host = succession.hosts.get(archived)
     if not host:
-        cause = f"no reachable host has the name of {point.hostname(archived)}, the archived manager"
-        example = ",".join(f"{node.hostname}=HOST" for node in point.nodes)
+        cause = f"no reachable host has the name of {succession.name_of(archived)}, the archived manager"
+        example = ",".join(f"{node.hostname}=HOST" for node in nodes)
         raise Refused(
             "restore a swarm", cause, f"Set restore_host, or name the new hosts with -e restore_nodes={example}"
         )
@@ -49,7 +50,7 @@ def first_manager(play: Play, point: Point) -> str:
 def succession_of(play: Play, host: str, manifest: Manifest, point: Point | None) -> Succession:
     """Match all nodes. `host` gets the identity of the archived manager, and so must get its data."""
     archived = manifest.node
-    succession = _matched(play, point.nodes if point else _nodes_of(manifest), manifest.cluster.id, host)
+    succession = _matched(play, point.nodes if point else nodes_of(manifest), manifest.cluster.id, host)
     if archived.id in succession.given:
         return succession
     namesake = succession.hosts.get(archived.id)
@@ -60,7 +61,7 @@ def succession_of(play: Play, host: str, manifest: Manifest, point: Point | None
     return succession
 
 
-def _nodes_of(manifest: Manifest) -> list[PointNode]:
+def nodes_of(manifest: Manifest) -> list[PointNode]:
     return [PointNode(node.id, node.hostname or node.id) for node in manifest.inventory.nodes]
 
 
@@ -72,8 +73,33 @@ def _identity_refusal(host: str, namesake: str, manifest: Manifest) -> Refused:
 
 def find_namesake(play: Play, host: str, manifest: Manifest) -> str:
     """Return the host with the name of the archived manager; empty if there is none, or it is `host`."""
-    namesake = _matched(play, _nodes_of(manifest), manifest.cluster.id, host).hosts.get(manifest.node.id, "")
+    namesake = _matched(play, nodes_of(manifest), manifest.cluster.id, host).hosts.get(manifest.node.id, "")
     return "" if namesake == host else namesake
+
+
+def join_lines(play: Play, host: str, manifest: Manifest, point: Point | None) -> list[str]:
+    """Name the hosts that will join the restored manager on `host`, and warn of those that replace no node."""
+    options = play.options_for(RestoreOptions)
+    if not options.join:
+        return []
+    archived = {node.id for node in manifest.inventory.nodes}
+    roles = joins.expected_joins(play, host, manifest.cluster.id, options.lost_managers, archived)
+    lines = joins.describe_joins(roles)
+    nodes = {node.id: node for node in (*nodes_of(manifest), *(point.nodes if point else ()))}
+    successors = _matched(play, list(nodes.values()), manifest.cluster.id, host).hosts.values()
+    strangers = [name for name in roles if name not in successors and not play.infos[name].cluster_id]
+    # A host that is reached by delegation is never a successor.
+    hostnames = {node.hostname for node in nodes.values()}
+    strangers = [name for name in strangers if name not in play.delegates or play.infos[name].hostname not in hostnames]
+    if strangers:
+        remedy = groups_remedy(play, [host, *successors], strangers)
+        lines.append(
+            warning(
+                f"the backup has no node for {', '.join(strangers)}. A host that joins gets the swarm's tasks and secrets. "
+                f"To leave out hosts of another swarm, {remedy}"
+            )
+        )
+    return lines
 
 
 def check_identity(play: Play, host: str, namesake: str, manifest: Manifest, specs: ArchivedSpecs | None) -> str:

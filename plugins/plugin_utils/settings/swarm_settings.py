@@ -242,6 +242,11 @@ class PlaySettings:
             if loans := chosen.lent_to_member(own):
                 self.borrowed[host] = loans
 
+    def lend_to_all(self, name: str, value: t.Any) -> None:
+        """Make the later steps of all hosts use a value that the plan has chosen. It must not be secret."""
+        for host in self.hosts:
+            self.borrowed[host] = {**self.borrowed.get(host, {}), name: {"value": value}}
+
     def lend_to_outsiders(self, chosen: SwarmSettings) -> None:
         """Give all other hosts of the play the settings of the one swarm that the operation works on."""
         for host, own in self.hosts.items():

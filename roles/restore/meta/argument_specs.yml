@@ -7,6 +7,7 @@ argument_specs:
         rejoins the managers and workers of the inventory.
       - Run it on all managers and workers in one play, and name the archive in C(swarm_archive). With
         C(swarm_recovery_point) instead, volumes and images are restored too, each before the tasks that use it start.
+        Without either, an unconfirmed run plans the newest backup, and prints the command that restores it.
       - Without O(restore_confirmed=true), it only runs the checks and prints the plan. A second run only completes the
         remaining steps.
     options:
@@ -54,8 +55,8 @@ argument_specs:
       # End of the deprecated names
       restore_host:
         description:
-          - The host that becomes the first manager, usually required. It may be omitted if the play has one host, or a
-            host replaces the archived manager of C(swarm_recovery_point).
+          - The host that becomes the first manager. By default it is the only host of the play, or the one that
+            replaces the archived manager.
         type: str
         default: ""
       restore_nodes:

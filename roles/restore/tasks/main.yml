@@ -31,22 +31,41 @@
     tasks_from: delegated/look.yml
   when: __swarm_delegates | length > 0
 
-- name: Find out which swarm the recovery point must belong to
+- name: Find out where the backups are
   quorate.swarm.swarm_plan:
     operation: restore
-    phase: lost
-  register: __restore_lost
+    phase: search
+  register: __restore_search
   run_once: true
-  when: lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
+  when: >-
+    lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
+    or not lookup('quorate.swarm.setting', 'swarm_archive')
+
+- name: Look for the newest backup
+  ansible.builtin.include_tasks: search.yml
+  when:
+    - __restore_search is not skipped
+    - lookup('quorate.swarm.setting', 'swarm_recovery_point') == ''
+
+- name: Choose the backup
+  quorate.swarm.swarm_plan:
+    operation: restore
+    phase: source
+  register: __restore_source
+  run_once: true
 
 - name: Read the recovery point
   quorate.swarm.swarm_recovery_point:
     step: read
-    cluster_ids: "{{ __restore_lost.swarms }}"
+    cluster_ids: "{{ __restore_source.swarms }}"
     with_archive: true
   register: __restore_point
   run_once: true
-  when: lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
+  when: __restore_source.has_point
+
+- name: Find out which manager was archived
+  ansible.builtin.include_tasks: identify.yml
+  when: inventory_hostname == __restore_source.reader
 
 - name: Check the options
   quorate.swarm.swarm_plan:
@@ -63,8 +82,10 @@
         tasks_from: fetch
         rolespec_validate: false
       vars:
-        __swarm_fetched_for: "{{ __restore_begin.lost_swarms }}"
+        __swarm_fetched_for: "{{ __restore_source.swarms }}"
         __swarm_fetched_point: "{{ __restore_point.archive | default('') }}"
+        __swarm_fetched_source: "{{ __restore_source.archive }}"
+        __swarm_fetched_by: "{{ __restore_source.reader }}"
       when: inventory_hostname == __restore_begin.host
 
     - name: Verify the archive, fence the other managers, and restore

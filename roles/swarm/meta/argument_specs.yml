@@ -71,7 +71,7 @@ argument_specs:
           - The archive to read, as a path, a file name or V(latest). Set it with C(-e) for a single run of C(restore),
             C(replay), C(bring_back), C(history) or C(verify_backup).
           - A file name and V(latest) are looked up in C(swarm_archive_restic) if it is set, and otherwise in
-            O(swarm_backup_directory).
+            O(swarm_backup_directory). If that place lacks it, C(swarm_copies) is searched, except by C(verify_backup).
           - V(latest) is the newest archive of the target swarm. If that swarm is unknown and there are archives of
             several swarms, the run refuses and lists them.
         type: str

@@ -24,7 +24,11 @@
     __repair_diagnosis: *none
     __repair_of_workers: *none
     __restore_compare: *none
+    __restore_identified: *none
+    __restore_local: *none
     __restore_plan: *none
+    __restore_points: *none
+    __restore_source: *none
     __restore_point: *none
     __restore_store: *none
     __schedule_former: *none
@@ -36,6 +40,8 @@
     __swarm_hosts: *none
     __swarm_joined: *none
     __swarm_late_outcome: *none
+    __swarm_listed: *none
+    __swarm_places: *none
     __swarm_reconnected: *none
     __swarm_released: *none
     __swarm_replaced: *none

@@ -9,6 +9,7 @@
       vars:
         __swarm_fetched_from: "{{ inventory_hostname }}"
         __swarm_fetched_fresh: true
+        __swarm_fetched_only_there: true # another copy says nothing about this place
         __swarm_fetched_point: "{{ '' if __verify_backup_points is skipped else __swarm_fetched }}"
 
     - name: Read the manifest

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import collections
 import re
-import shlex
 import textwrap
 import typing as t
 
@@ -17,17 +16,18 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges import NOT_REMAPPED, setup_for
 from ansible_collections.quorate.swarm.plugins.module_utils.version import COLLECTION_VERSION
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import SheetNode, SwarmFacts
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.inventory_text import (
-    Template,
-    block,
-    flow,
-    key_text,
-)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.site import Secret, Site
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import gap_text, headline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import (
+    Template,
+    as_options,
+    block,
+    flow,
+    key_text,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _WIDTH = 110
@@ -151,7 +151,7 @@ class _SheetPage:
         vault = " -e @secrets.yml --ask-vault-pass" if self._has_vault else ""
         yield "export ANSIBLE_STDOUT_CALLBACK=quorate.swarm.summary"
         yield f'play() {{ ansible-playbook -i inventory.yml{vault} "$@"; }}'
-        lost = _extra_variable("restore_lost_managers", ",".join(node.address for node in self._managers))
+        lost = as_options({"restore_lost_managers": ",".join(node.address for node in self._managers)})
         yield 'restore() { play quorate.swarm.restore "$@" -e restore_move_address=true \\'
         yield f"  {lost}; }}"
         yield "play quorate.swarm.prepare  # if restic is too old, add -e prepare_restic=official"
@@ -176,10 +176,4 @@ class _SheetPage:
             return reading["swarm_archive_on"] == "localhost" and "swarm_backup_directory" in reading
 
         for reading in sorted(self._site.archives, key=is_on_controller):
-            variables = {"restore_host": self._name(self._managers[0]), "swarm_archive": "latest", **reading}
-            yield " ".join(_extra_variable(name, value) for name, value in variables.items())
-
-
-def _extra_variable(name: str, value: str) -> str:
-    is_plain = shlex.quote(value) == value
-    return f"-e {name}={value}" if is_plain else f"-e {shlex.quote(flow({name: value}))}"
+            yield as_options({"swarm_archive": "latest", **reading})

@@ -36,6 +36,11 @@ class ConfiguredCopy:
         return self.parsed.label if isinstance(self.parsed, Repository) else f"entry {self.number} of {COPIES}"
 
     @property
+    def selector(self) -> str:
+        """The value of swarm_data_use_copy that selects it."""
+        return (self.parsed.name if isinstance(self.parsed, Repository) else "") or str(self.number)
+
+    @property
     def repository(self) -> Repository:
         """The parsed repository. Raises the parsing error if the entry is invalid."""
         if isinstance(self.parsed, SwarmError):

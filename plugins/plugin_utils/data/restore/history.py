@@ -129,6 +129,7 @@ class PointHistory:
             archive_point=older.id if older else "",
             is_exact=self._is_exact,
             unarchived_services=_services_since(older, base.point) if older else [],
+            uses_other_points=bool(older or composition.point.snapshots - base.point.snapshots),
             passed_over=composition.passed_over,
             problems=[
                 f"Recovery point {listed.id} cannot be read. {_without_remedy(error)}"

@@ -75,6 +75,7 @@ class RepositoryOverview:
     points: list[PointOverview]  #: newest first
     problems: list[str]  #: what could not be read
     damage: str = ""  #: its known damage, with the commands that repair it
+    use_copy: str = ""  #: the value of swarm_data_use_copy that selects it, if the run does not read it already
 
 
 @dataclasses.dataclass(frozen=True)

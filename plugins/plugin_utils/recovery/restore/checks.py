@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
@@ -14,8 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
     RestoreFailure,
     RestoreResult,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
@@ -25,18 +24,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.mod
     RestorePlan,
 )
 
+_LOST = "restore_lost_managers"
+
 
 @dataclasses.dataclass(frozen=True)
 class RestoreChecks:
-    """The checks before a restore. The managers and workers are those of the inventory, also outside the play."""
+    """The checks before a restore. They cover the managers and workers of the inventory, also outside the play."""
 
     restoration: Restoration
-    managers: HostInfos
-    workers: HostInfos
-
-    @property
-    def _infos(self) -> HostInfos:
-        return {**self.workers, **self.managers}
+    play: Play
 
     def add_refusal(self, restore: RestorePlan, checked: Outcome[RestoreResult]) -> None:
         """Fail with the obstacles of all hosts, unless the module refused because an earlier run has restored the host."""
@@ -52,14 +48,15 @@ class RestoreChecks:
             restore.failures.append(checked.message or f"{host}: the host cannot be reached")
             if failure.managers is not None:
                 swarm = checked.read_as(ArchivedSwarm)
-                if reasons := self._fence(swarm).reasons:
-                    restore.failures.append(str(_not_fenced(swarm, reasons)))
+                fence = self._fence(swarm)
+                if fence.reasons:
+                    restore.failures.append(str(self._not_fenced(swarm, fence)))
 
     def add_restore(self, restore: RestorePlan, checked: RestoreResult, trust: list[str]) -> None:
         """Describe the restore, with the warnings of revoked credentials. Raises Refused if another manager may be running."""
         fence = self._fence(checked)
         if fence.reasons:
-            raise _not_fenced(checked, fence.reasons)
+            raise self._not_fenced(checked, fence)
         restore.cluster_id = checked.cluster_id
         restore.trust = trust
         restore.lines += [
@@ -69,8 +66,8 @@ class RestoreChecks:
             *checked.impact,
             *(restore.trust or [description.TRUST_NOTICE]),
         ]
-        state = self._infos[self.restoration.host].state
-        restore.intent = description.intent(self.restoration, checked, state, self.workers)
+        state = self.play.everybody()[self.restoration.host].state
+        restore.intent = description.intent(self.restoration, checked, state, self.play.latest("swarm_workers_group"))
 
     def _was_restored(self, cluster_id: str, state: str | None) -> bool:
         """Whether an earlier run has restored a host that was locked, or has no quorum yet.
@@ -78,7 +75,7 @@ class RestoreChecks:
         Such a host lacks its quorum only while it waits for a newly joined manager, which the archive does not list.
         """
         host = self.restoration.host
-        infos = self._infos
+        infos = self.play.everybody()
         manifest = self.restoration.archive.manifest
         if manifest is None or self.restoration.options.replace_state or infos[host].cluster_id != cluster_id:
             return False
@@ -90,14 +87,14 @@ class RestoreChecks:
         """Check that every other manager is verified as stopped, or declared lost."""
         options = self.restoration.options
         host = self.restoration.host
-        workers = self.workers
+        workers = self.play.latest("swarm_workers_group")
         # A worker of the inventory may still run as a manager.
         running = {other: workers[other] for other in running_managers(workers, checked.cluster_id)}
         for other, info in workers.items():  # or start as one at any time, through its socket
             if info.facts.engine.active_units and info.state_directory.role == "manager":
                 running[other] = info
         # At another address, the archived manager was another host, unless its state is on this disk.
-        is_other = checked.moved_from is not None and self._infos[host].node_id != checked.node_id
+        is_other = checked.moved_from is not None and self.play.everybody()[host].node_id != checked.node_id
         # No other manager can run at the address that this one moves to.
         elsewhere = [
             manager
@@ -105,17 +102,16 @@ class RestoreChecks:
             if manager.id == checked.node_id or manager.address != checked.address
         ]
         return fencing.fence_plan(
-            {**running, **self.managers},
+            {**running, **self.play.latest("swarm_managers_group")},
             target=host,
             cluster_id=checked.cluster_id,
             node_id="" if is_other else checked.node_id,
             managers=[fencing.KnownNode(manager.id, manager.hostname, manager.address) for manager in elsewhere],
             peers={peer.address: peer.state for peer in checked.peers},
             lost=options.lost_managers,
-            variable="restore_lost_managers",
+            variable=_LOST,
         )
 
-
-def _not_fenced(swarm: ArchivedSwarm, reasons: t.Sequence[str]) -> Refused:
-    cause = "another manager may be alive, which would cause a split brain and lose writes"
-    return Refused(f"restore swarm {swarm.cluster_id}", ". ".join([cause, *reasons]), "Nothing was changed")
+    def _not_fenced(self, swarm: ArchivedSwarm, fence: fencing.Fence) -> Refused:
+        cause = "another manager may be alive, which would cause a split brain and lose writes. Nothing was changed"
+        return Refused(f"restore swarm {swarm.cluster_id}", f"{cause}. {fence.refusal(self.play, _LOST)}")

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.archive_search import ArchiveSource
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_data import LateData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import (
     DataPlan,
@@ -38,8 +39,25 @@ class Restoration:
 
 
 @dataclasses.dataclass(kw_only=True)
-class LostSwarms(Plan):
-    swarms: list[str]  #: the cluster IDs that a recovery point may have; empty for any
+class BackupSearch(Plan):
+    """Where a restore that names no backup looks for one."""
+
+    wanted: ArchiveSource
+    managers: list[str]  #: those whose backup directories are listed
+    reader: str  #: the host that lists the other places
+
+
+@dataclasses.dataclass(kw_only=True)
+class RestoreSource(Plan):
+    """The backup that is read."""
+
+    swarms: list[str]  #: the cluster IDs that it may have; empty for any
+    has_point: bool = False  #: whether it is a recovery point
+    reader: str = ""  #: the host that fetches the archive to the controller, if only its manifest tells restore_host
+    was_searched: bool = False  #: whether the run has chosen it. Only then are the following set
+    archive: ArchiveSource | None = None
+    options: dict[str, str] = dataclasses.field(default_factory=dict)  #: the variables that lead to the point
+    notes: list[str] = dataclasses.field(default_factory=list)  #: lines for the plan
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -52,7 +70,6 @@ class RestoreRequest(Plan):
     read_specs: bool = False  #: whether the plan needs the specs of the archive's nodes and services
     expect: list[Json]  #: swarm_expect
     tries: int  #: how often the expectations are polled
-    lost_swarms: list[str]  #: the cluster IDs that latest may refer to
     network: NetworkSettings  #: what the inventory gives the host
     recovery_point: str = ""  #: its ID
     first: list[str] = dataclasses.field(default_factory=list)  #: the services whose data goes first
@@ -74,6 +91,7 @@ class ArchiveComparison(Plan):
     successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
     merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
+    joins: list[str] = dataclasses.field(default_factory=list)  #: lines on the hosts that will join
     engine_warnings: list[str] = dataclasses.field(default_factory=list)  #: for the plan, and again for the report
     lost_nodes: list[str] = dataclasses.field(default_factory=list)  #: IDs of the nodes that cannot come back
     data: DataPlan = dataclasses.field(default_factory=DataPlan)

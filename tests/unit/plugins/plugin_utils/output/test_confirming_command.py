@@ -7,18 +7,18 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.confirming_command import confirming_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.confirming_command import repeated_command
 
 
 def command(*extra_vars, access=("-i", "hosts"), **given):
     arguments = {"args": ("quorate.swarm.restore",), "tags": ("all",), "forks": 5, "extra_vars": extra_vars, **given}
-    return confirming_command("restore_confirmed", arguments, access)
+    return repeated_command(arguments, access)
 
 
 def test_it_repeats_what_decides_the_plan():
     assert command("swarm_recovery_point=latest", '{"restore_nodes": {"a": "b"}}', subset="prod,!m3") == (
         "ansible-playbook -i hosts --limit 'prod,!m3' quorate.swarm.restore -e swarm_recovery_point=latest "
-        """-e '{"restore_nodes": {"a": "b"}}' -e restore_confirmed=true"""
+        """-e '{"restore_nodes": {"a": "b"}}'"""
     )
 
 

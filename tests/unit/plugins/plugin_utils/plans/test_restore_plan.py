@@ -73,7 +73,6 @@ def play(infos: Json, *, checked: Json | None = None, **options: Any) -> Play:
         ({"host": ""}, "no host is named. Set restore_host"),
         ({"host": "m7"}, "m7 is not a manager or worker of this run"),
         ({"host": "m2"}, "m2: the host cannot be reached"),
-        ({"swarm_archive": ""}, "Set swarm_archive"),
         ({"swarm_expect": [{"query": "length(nodes", "is": 3}]}, "it is not valid JMESPath"),
     ],
 )
@@ -81,6 +80,11 @@ def test_options_that_make_no_sense_are_refused(options: Json, words: str) -> No
     with pytest.raises(Refused) as refused:
         module.begin(play({"m1": FRESH["m1"], "m2": UNREACHABLE}, **options))
     assert words in str(refused.value)
+
+
+def test_a_confirmed_run_must_name_its_backup() -> None:
+    with pytest.raises(Refused, match="Set swarm_archive"):
+        module.search(play(FRESH, swarm_archive="", confirmed=True))
 
 
 def test_keys_of_all_swarms_are_tried_only_where_nobody_knows_whose_archive_it_is() -> None:

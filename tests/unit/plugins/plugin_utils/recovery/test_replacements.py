@@ -25,10 +25,13 @@ def play(infos, **options):
     return hosts.play(infos, **{**hosts.defaults("restore"), **options})
 
 
+ARCHIVED = (POINT.nodes, POINT.cluster_id, POINT.archive.node_id)
+
+
 def test_the_first_manager_replaces_the_archived_one():
     infos = {"m7": fresh("other"), "m8": fresh("m1")}
-    assert replacements.first_manager(play(infos), POINT) == "m8"
-    assert replacements.first_manager(play(infos, nodes={"m1": "other"}), POINT) == "m7"
+    assert replacements.first_manager(play(infos), *ARCHIVED) == "m8"
+    assert replacements.first_manager(play(infos, nodes={"m1": "other"}), *ARCHIVED) == "m7"
 
 
 @pytest.mark.parametrize(
@@ -41,7 +44,7 @@ def test_the_first_manager_replaces_the_archived_one():
 )
 def test_no_other_host_is_chosen_for_it(namesake, message):
     with pytest.raises(Refused, match=message):
-        replacements.first_manager(play({"m1": namesake, "m2": fresh("m2")}), POINT)
+        replacements.first_manager(play({"m1": namesake, "m2": fresh("m2")}), *ARCHIVED)
 
 
 @pytest.mark.parametrize("point", [POINT, None])

@@ -1,12 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write values for the inventory on the recovery sheet. Text from users and hosts never becomes a template."""
+"""Write values for an inventory or a command line. Text from users and hosts never becomes a template."""
 
 from __future__ import annotations
 
 import json
 import re
+import shlex
 import typing as t
 
 
@@ -42,3 +43,16 @@ def block(values: t.Mapping[str, t.Any], indent: str, width: int) -> t.Iterator[
         else:
             yield f"{indent}{key_text(key)}:"
             yield from block(value, f"{indent}  ", width)
+
+
+def as_options(variables: t.Mapping[str, object]) -> str:
+    """Variables as the options -e of a command."""
+    options = []
+    for name, value in variables.items():
+        options.append(f"-e {name}={value}" if is_plain(value) else f"-e {shlex.quote(flow({name: value}))}")
+    return " ".join(options)
+
+
+def is_plain(value: object) -> bool:
+    """Whether a value needs no quotes in a shell."""
+    return shlex.quote(str(value)) == str(value)

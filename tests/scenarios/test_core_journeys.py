@@ -17,6 +17,7 @@ import pytest
 from helpers import damage
 from helpers.backup import ask, create_service
 from helpers.new_user import environment, run_as_new_user
+from helpers.restore import fetch, read_manifest
 from helpers.runner import collections_path
 from test_awx_jobs import awx, buckets, chat, example, key_of, monitors
 
@@ -122,7 +123,7 @@ def test_with_a_recovery_point(lab_factory, tmp_path):
         user.type(f"{PLAY}prepare")
         (point,) = set(re.findall(r"[Rr]ecovery point (\d{8}T\d{6}Z)", user.type(f"{PLAY}backup_data")))
         plan = lose_and_restore(lab, user)
-        assert f"-e swarm_recovery_point={point} " in plan
+        assert f"-e swarm_recovery_point={point} " in plan and "has no archives" not in plan
         assert damage.in_task(lab.host("w1"), "shop", "cat /data/orders") == "42"
 
 
@@ -141,7 +142,7 @@ def test_with_the_surveys_of_the_awx_example(awx, lab, tmp_path, monkeypatch):
     awx.launch("Swarm prepare")
     awx.launch("Swarm rotate unlock key", rotate_unlock_key_policy="never")
     (made,) = awx.launch("Swarm backup", backup_method="cold").artifacts["quorate_backup"]["swarms"]
-    assert made["method"] == "cold"
+    assert read_manifest(fetch(lab.host("m2"), made["archive"], tmp_path))["method"] == "cold"
     keys = [key_of(lab.host("m1"))]
     awx.launch("Swarm rotate unlock key", rotate_unlock_key_policy="always")
     keys.append(key_of(lab.host("m1")))

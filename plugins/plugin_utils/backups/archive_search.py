@@ -102,16 +102,17 @@ def listings_of(loop: Outcome[ArchiveListing]) -> list[PlaceListing]:
 
 
 def unread_places(listings: t.Sequence[PlaceListing]) -> list[str]:
-    """Name each place that no host could read, and each destination without archives, whose disk may not be mounted."""
+    """Name each place that no host could read."""
     read = {listing.label for listing in listings if not listing.problem}
+    problems = {listing.label: listing.problem for listing in reversed(listings) if listing.label not in read}
+    return [f"{label} could not be read: {problem}" for label, problem in sorted(problems.items())]
+
+
+def empty_destinations(listings: t.Sequence[PlaceListing]) -> list[str]:
+    """Name each destination without archives. Its disk may not be mounted."""
+    read = {listing.label for listing in listings if listing.source.place is not None and not listing.problem}
     filled = {listing.label for listing in listings if listing.archives}
-    sentences: dict[str, str] = {}
-    for listing in listings:
-        if listing.label not in read:
-            sentences.setdefault(listing.label, f"{listing.label} could not be read: {listing.problem}")
-        elif listing.source.place is not None and listing.label not in filled:
-            sentences.setdefault(listing.label, f"{listing.label} has no archives")
-    return list(sentences.values())
+    return [f"{label} has no archives" for label in sorted(read - filled)]
 
 
 def newest_of_each_swarm(listings: t.Iterable[PlaceListing]) -> dict[str, FoundArchive]:
@@ -133,7 +134,7 @@ def locate(listings: t.Sequence[PlaceListing]) -> tuple[ArchiveSource, list[str]
     """
     usual = listings[0]
     wanted = usual.source
-    warnings = [warning(sentence) for sentence in unread_places(listings[1:])]
+    warnings = [warning(sentence) for sentence in (*unread_places(listings[1:]), *empty_destinations(listings))]
     if not choice.is_latest(wanted.archive):
         having = [listing for listing in listings if wanted.archive in map(os.path.basename, listing.archives)]
         return (having[0].source, []) if having else (wanted, warnings)

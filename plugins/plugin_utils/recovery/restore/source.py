@@ -50,6 +50,8 @@ def choose_backup(play: Play, search: BackupSearch) -> RestoreSource:
         unread += [f"{repository.name} could not be read: {problem.rstrip('.')}" for problem in repository.problems]
     archives = archive_search.newest_of_each_swarm(listings)
     points = _newest_points(repositories, play.now)
+    if not points:
+        unread += archive_search.empty_destinations(listings)
     if not archives and not points:
         cause = ". ".join(["no manager, destination or data repository of the inventory has a backup", *unread])
         remedy = (

@@ -76,6 +76,21 @@ def test_a_restore_ends_with_working_overlay_networks(
         assert (runs_db(worker), runs_db(lab.hosts["m1"])) == (True, False)
 
 
+def test_every_node_learns_at_once_of_a_worker_that_was_outside(
+    lab_factory: LabFactory, playbook: RunPlaybook, module: RunModule
+) -> None:
+    """By the engines' own timers, that takes up to a minute."""
+    with lab_factory(managers=1, workers=2) as lab:
+        deploy(lab)
+        outsider = lab.hosts["w2"]
+        with Scene(lab, playbook).firewall("w2", "OUTPUT -p tcp --dport 7946 -j REJECT"):
+            outsider.run(gossip.RESTART)
+            wait_until(lambda: gossip.answering(outsider, "front") == {"w2"}, timeout=120, what="w2 on its own")
+            assert outsider.address not in gossip.peers(lab.hosts["m1"])
+        assert module(lab, "m1", "swarm_gossip")["changed"]
+        wait_until(lambda: "w2" in gossip.answering(lab.hosts["w1"], "front"), timeout=5, what="w2 seen from w1")
+
+
 @pytest.fixture(scope="class")
 def scene(lab_factory: LabFactory, playbook: RunPlaybook) -> Iterator[Scene]:
     with lab_factory(managers=1, workers=1) as lab:

@@ -57,15 +57,22 @@ def gather_peers(host: Host) -> GossipResult:
             tolerate=(SwarmError,),
         )
     introduced = sorted(introductions.done)
-    return GossipResult(changed=has_exchanged or bool(introduced), introduced=introduced, absent=absent)
+    has_changed = has_exchanged or bool(introduced)
+    if has_changed:
+        introductions.pass_on()
+    return GossipResult(changed=has_changed, introduced=introduced, absent=absent)
+
+
+def _other_peers(host: Host) -> set[str]:
+    peers = host.engine.ingress_network().get("Peers") or ()
+    return {peer["IP"] for peer in peers} - {host.engine.local_state().node_address}
 
 
 def _lagging_peers(host: Host) -> list[str]:
     """The peers that have joined, but whose endpoints this engine has not received yet. None without root."""
-    ingress = host.engine.ingress_network()
-    others = {peer["IP"] for peer in ingress.get("Peers") or ()} - {host.engine.local_state().node_address}
+    others = _other_peers(host)
     with contextlib.suppress(OSError):
-        known = overlay.endpoints_by_node(ingress["Id"]) if others else {}
+        known = overlay.endpoints_by_node(host.engine.ingress_network()["Id"]) if others else {}
         if len(known) < len(others):  # the data path may have other addresses than the gossip
             return sorted(others.difference(known))
     return []
@@ -106,6 +113,19 @@ class _Introductions:
                     self._with_other_keys.add(peer.node_id)
         self.exchange_tables([peer.address for peer in new if peer.node_id in self.done])
         return self.absent()
+
+    def pass_on(self) -> None:
+        """Hand this engine's member list and endpoints to every peer.
+
+        An engine does not spread the networks of a member list, and drops the endpoints of a node whose networks it lacks.
+        """
+        if self._keyring is None:
+            return
+        peers = sorted(_other_peers(self._host))
+        for address in peers:
+            with contextlib.suppress(OSError):
+                gossip.introduce(self._keyring, self._own_address, (address, GOSSIP_PORT))
+        self.exchange_tables(peers)
 
     def exchange_tables(self, addresses: t.Iterable[str]) -> bool:
         """Let this engine and each peer send each other the endpoints of their common networks. Returns whether any did."""

@@ -66,3 +66,19 @@ def test_without_the_keys_it_only_waits(contacted: list[str], run_module: RunMod
     (tmp_path / real_states.NODE_KEY).unlink()
     result = run_module(swarm_gossip.main, wait_timeout=0)
     assert (contacted, result["changed"], len(result["absent"]), len(result["warnings"])) == ([], False, 3, 1)
+
+
+def test_the_other_peers_learn_of_a_node_that_has_joined(
+    contacted: list[str], run_module: RunModule, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """An engine drops the endpoints of a node until a member list has told it of that node's networks."""
+    second_manager = "192.0.2.9"
+    peers = [{"IP": address, "Name": address} for address in ("192.0.2.1", LATE, second_manager)]
+    ingress = {"Id": "ingress", "Peers": peers}
+    monkeypatch.setattr(Host.engine, "ingress_network", lambda: ingress)
+    monkeypatch.setattr(operation, "local_networks", lambda engine: [ingress])
+    monkeypatch.setattr(operation, "_lagging_peers", lambda host: [])
+    monkeypatch.setattr(operation.gossip, "send", lambda keyring, to, message: contacted.append(f"tables {to[0]}"))
+    run_module(swarm_gossip.main)
+    steps = [LATE, f"tables {LATE}", second_manager, f"tables {second_manager}"]
+    assert sorted(steps, key=contacted.index) == steps

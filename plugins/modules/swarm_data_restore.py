@@ -206,6 +206,7 @@ data:
       description:
         - Null unless the destination had content without proof. C(present) and C(backup) each have C(files), C(size) and the
           time C(newest). C(containers) use the content, and C(can_wait) says whether O(postponed) can wait for them to stop.
+        - Since 1.5.0, C(outdated_since) has the time of the content's lineage record if that is older than the snapshot.
       type: dict
       version_added: 1.4.0
     problem: {description: Why it failed. Empty for other actions., type: str, version_added: 1.1.0}

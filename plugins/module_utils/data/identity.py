@@ -28,7 +28,7 @@ _STATX_BTIME = 0x800
 _STATX = struct.Struct("=I76xqI164x")
 
 
-def identity_of(path: Path) -> str:
+def identity_of(path: Path, *, may_be_of_image: bool = True) -> str:
     """Identify the directory at a real path; empty if its file system records no birth times.
 
     A file has the identity of its directory, because many programs save a file by replacing it.
@@ -37,7 +37,7 @@ def identity_of(path: Path) -> str:
     if not born:
         return ""
     facts = f"{directory_of(path).stat().st_ino} {born}".encode()
-    if mount_point_of(path) in _OF_IMAGES:
+    if may_be_of_image and mount_point_of(path) in _OF_IMAGES:
         with contextlib.suppress(OSError):
             facts += MACHINE_ID.read_bytes()
     return hashlib.sha256(facts).hexdigest()[:24]

@@ -42,7 +42,7 @@ class Lineage:
     replaced: list[str] = dataclasses.field(default_factory=list)  #: the lineages that restores have set aside here
     mount: str = ""  #: the mount point above a path
     chosen: int = 0  #: when a restore or the user made this copy the current one, in seconds since 1970
-    directory: str = ""  #: the identity of a path (identity.py); empty before release 1.4.0
+    directory: str = ""  #: see recorded_identity(); empty before release 1.4.0, and for a volume before 1.5.0
     snapshot: str = ""  #: the ID of the snapshot that a restore has put here
     #: The tasks, as SERVICE.SLOT, for which it was chosen; empty before release 1.4.0.
     chosen_for: list[str] = dataclasses.field(default_factory=list)
@@ -85,8 +85,7 @@ def write_lineage(
         record = Lineage(
             data.kind, data.source, lineage, sorted(replaced), chosen=chosen, snapshot=snapshot, chosen_for=tasks
         )
-    directory = "" if is_beside_record(volumes, location) else identity_of(location.path)
-    record = dataclasses.replace(record, mount=_mount_of(location), directory=directory)
+    record = dataclasses.replace(record, mount=_mount_of(location), directory=recorded_identity(volumes, location))
     if record != before:
         replace_record(file, json.dumps({"version": _VERSION, **dataclasses.asdict(record)}).encode())
     # Unlike a new file, a new time needs no free space, and leaves the volume's CreatedAt as it is.
@@ -95,10 +94,11 @@ def write_lineage(
         os.fsync(opened.fileno())
 
 
-def is_beside_record(volumes: Volumes, location: Location) -> bool:
-    """Whether data shares the fate of its record. A volume that is a link or a mount point does not."""
+def recorded_identity(volumes: Volumes, location: Location) -> str:
+    """Identify the directory of some data for its record. One that lies beside its record is the same on any machine."""
     directory = volumes.directory(location.data.source)
-    return location.is_in_data_root and not directory.is_symlink() and not is_mount_point(location.path)
+    is_beside_record = location.is_in_data_root and not directory.is_symlink() and not is_mount_point(location.path)
+    return identity_of(location.path, may_be_of_image=not is_beside_record)
 
 
 def vouched_until(volumes: Volumes, location: Location) -> int:

@@ -35,6 +35,7 @@ class OtherContent:
     backup: ContentSummary
     containers: list[str] = dataclasses.field(default_factory=list)  #: the names of those that use it
     can_wait: bool = False  #: whether its snapshot can be postponed until the services of these containers are stopped
+    outdated_since: str = ""  #: the time of its lineage record, if that has missed the backup
 
 
 @dataclasses.dataclass(frozen=True)

@@ -103,5 +103,7 @@ def _rename(volumes: Volumes, old: Location, new: Location) -> None:
             trees.remove_directories(target)
         source.rename(target)
         sync_directory(target.parent)
+        if lineage:  # again, because a record vouches only for the directory for which it was written
+            write_lineage(volumes, new, lineage)
     source.mkdir(exist_ok=True)
     volumes.remove(old.data.source)

@@ -70,8 +70,13 @@ class DestinationObserver:
             for destination in self._layout.destinations:
                 if destination.download is download:
                     present, backup = self._proofs.sides(destination)
-                    containers = list(found.containers)
-                    entry.other_content[destination] = OtherContent(present, backup, containers, found.can_wait)
+                    entry.other_content[destination] = OtherContent(
+                        present,
+                        backup,
+                        list(found.containers),
+                        found.can_wait,
+                        self._proofs.outdated_since(destination),
+                    )
         if entry.is_wanted:
             entry.reserved = self._reserved.intersection(download.parts).union(occupied if decision.sets_aside else ())
             entry.parts = download.stagings if download.is_optional else self._free_parts(download, entry.reserved)

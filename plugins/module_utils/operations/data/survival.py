@@ -18,11 +18,11 @@ from ...data import routes
 from ...data.entries import has_changed_since, walk
 from ...data.identity import birth_time, directory_of, identity_of
 from ...data.layout import Download, RestoreDestination, RestoreLayout
-from ...data.lineage import Lineage, current_record, is_backdated, is_beside_record, vouched_until
+from ...data.lineage import Lineage, current_record, is_backdated, recorded_identity, vouched_until
 from ...data.locations import Volumes
 from ...data.restore_records import RestoreRecords
 from ...data.staging import Staging
-from ...moment import moment
+from ...moment import moment, moment_text
 from ...parsing.excludes import NOTHING
 from ...results.data_restore import ContentSummary, KeptBecause
 from .comparison import SnapshotComparison, summarize
@@ -74,6 +74,14 @@ class SurvivalProofs:
             stored = self.compare(destination.download).stored
         return summarize(destination.location.path), stored
 
+    def outdated_since(self, destination: RestoreDestination) -> str:
+        """The time of the record if it shows that the content is an earlier state of the data; else an empty string."""
+        record = current_record(self._volumes.root, destination.location)
+        if not record or record.id != destination.given.lineage or record.snapshot.startswith((DECLINED, PROVEN)):
+            return ""
+        vouched = vouched_until(self._volumes, destination.location)
+        return moment_text(vouched // 10**9) if _has_missed_copy(record, destination, vouched) else ""
+
     @staticmethod
     def is_original(download: Download, staging: Staging) -> bool:
         """Whether a place is the very directory from which a snapshot was made."""
@@ -106,17 +114,14 @@ class SurvivalProofs:
         return ""
 
     def by_record(self, destination: RestoreDestination) -> KeptBecause:
-        """What the lineage record proves. That of a path is kept in the data root, and can outlive the directory."""
+        """What the lineage record proves. A record can outlive its directory, or be copied without all of it."""
         given = destination.given
         location = destination.location
         record = current_record(self._volumes.root, location)
         if record is None or given.lineage not in (record.id, *record.replaced):
             return ""
         vouched = vouched_until(self._volumes, location)
-        # Backups before release 1.4.0, which note no last change, did not renew the record.
-        if (given.last_change or record.snapshot) and vouched < _created(destination):
-            return ""
-        if not self._is_of_directory(record, destination, vouched):
+        if _has_missed_copy(record, destination, vouched) or not self._is_of_directory(record, destination, vouched):
             return ""
         snapshot = destination.requested.snapshot.snapshot
         if record.snapshot in (snapshot, DECLINED + snapshot):
@@ -128,18 +133,16 @@ class SurvivalProofs:
     def _is_of_directory(self, record: Lineage, destination: RestoreDestination, vouched: int) -> bool:
         """Whether the directory for which a record was written is still there, and was not rolled back without it."""
         location = destination.location
-        if is_beside_record(self._volumes, location):
-            return True
         last_change = 0 if record.chosen * 10**9 > _created(destination) else destination.given.last_change
         if not location.path.exists() or not has_changed_since(location.path, last_change):
             return False
-        if not record.directory:
-            return birth_time(directory_of(location.path)) <= vouched
-        directories = [location.path]
+        if not record.directory:  # a restore gives the record the time of its copy
+            return birth_time(directory_of(location.path)) <= max(vouched, (record.chosen + 1) * 10**9)
+        identities = [recorded_identity(self._volumes, location)]
         if location.named_path and location.named_path != location.path:  # a deployment may have moved the link
             links = routes.links_of(destination.given.route)
-            directories.append(routes.walk(location.named_path, links.get)[-1])
-        return record.directory in map(identity_of, directories)
+            identities.append(identity_of(routes.walk(location.named_path, links.get)[-1]))
+        return record.directory in identities
 
     def _has_survived_without_record(self, destination: RestoreDestination) -> bool:
         """Whether the data has outlived its data root, or is on its own node and has never had a record."""
@@ -148,7 +151,8 @@ class SurvivalProofs:
         record = current_record(self._volumes.root, destination.location)
         if record and record.snapshot.startswith(PROVEN) and is_backdated(self._volumes, destination.location):
             record = None  # it says nothing of other points
-        if self._records.is_same_undecided(path) or (record and record.directory in ("", identity_of(path))):
+        has_own_record = record and record.directory in ("", recorded_identity(self._volumes, destination.location))
+        if has_own_record or self._records.is_same_undecided(path):
             return False
         if not self.has_original_files(destination):
             return destination.given.unrecorded and not self._records.has_failed(path)
@@ -161,6 +165,11 @@ def _created(destination: RestoreDestination) -> int:
     """When the copy was begun, in nanoseconds since 1970, rounded down to a second."""
     created = destination.given.created
     return int(moment(created)) * 10**9 if created else 0
+
+
+def _has_missed_copy(record: Lineage, destination: RestoreDestination, vouched: int) -> bool:
+    """Backups before release 1.4.0, which note no last change, did not renew the record."""
+    return bool(destination.given.last_change or record.snapshot) and vouched < _created(destination)
 
 
 def _predates_copy(file: Path, destination: RestoreDestination) -> bool:

@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.workspace impor
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import restore
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survival import SurvivalProofs
-from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup, swarm_storage_info
+from ansible_collections.quorate.swarm.plugins.modules import swarm_data_adopt, swarm_data_backup, swarm_storage_info
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
 from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Link, actions, bind, files, volume, write
 from ansible_collections.quorate.swarm.tests.unit.fake_docker import FakeDocker
@@ -114,6 +114,7 @@ def test_other_content_waits_for_a_choice_and_is_then_set_aside(site, data, copy
     (planned,) = site.recover(copy, check=True)["data"]
     assert planned["other_content"]["present"] == {"files": 1, "size": 0, "newest": "1970-01-02T00:00:00Z"}
     assert planned["other_content"]["backup"].items() >= {"files": 2, "size": 12}.items()
+    assert planned["other_content"]["outdated_since"] == ""
     assert site.undecided() == []
 
     assert site.outcome(copy) == "failed" and files(path) == STOCK and site.undecided() == [data["source"]]
@@ -321,14 +322,93 @@ def test_the_record_of_a_linked_volume_does_not_vouch_for_a_new_directory(site):
     assert site.outcome(copy) == "failed"
 
 
+def copy_volume_to_new_host(site, *lacking):
+    """Like rsync -a of the volume's directory, which brings the lineage record along."""
+    old = site.folder / "old host"
+    site.data("shop").parent.rename(old)
+    site.lose_everything()
+    time.sleep(1.1)
+    shutil.copytree(old, site.data("shop").parent, symlinks=True, ignore=shutil.ignore_patterns(*lacking))
+    site.add_volume("shop")
+
+
+def make_record_of_1_4(site):
+    """Up to that release, the record of a volume named no directory."""
+    file = site.data("shop").with_name("quorate-swarm-lineage.json")
+    status = file.stat()
+    file.write_text(json.dumps({**json.loads(file.read_text()), "directory": ""}))
+    os.utime(file, ns=(status.st_atime_ns, status.st_mtime_ns))
+
+
+@pytest.fixture(params=["current", "1.4", "1.3"])
+def released_copy(request, site, copy):
+    """The copy and the record of a volume, as each release makes them."""
+    if request.param != "current":
+        make_record_of_1_4(site)
+    if request.param == "1.3":
+        drop_fields_of_1_4(copy)
+    return copy
+
+
+@only_volumes
+def test_half_a_copied_volume_needs_a_choice(site, released_copy):
+    copy_volume_to_new_host(site, "cat")
+    assert site.outcome(released_copy) == "failed" and site.undecided() == ["shop"]
+    assert site.outcome(released_copy, "set_aside") == "replaced" and files(site.data("shop")) == BACKED_UP
+
+
+@only_volumes
+def test_a_whole_copied_volume_has_all_files_of_the_backup(site, released_copy):
+    copy_volume_to_new_host(site)
+    assert site.outcome(released_copy) == "identical"
+
+
+@only_volumes
+@pytest.mark.parametrize("is_other_machine", [False, True], ids=["surviving node", "reattached disk"])
+def test_a_volume_in_its_own_directory_has_survived(site, released_copy, is_other_machine):
+    site.fill(volume("shop"), {"orders": "newer"})
+    (site.data("shop") / "photos/cat").unlink()
+    if is_other_machine:
+        identity.MACHINE_ID.write_text("another machine")
+    assert [site.outcome(released_copy), site.outcome(released_copy, "set_aside")] == ["survived", "survived"]
+
+
+@only_volumes
+@pytest.mark.parametrize("was_restored_by_1_4", [False, True])
+def test_a_rerun_keeps_what_was_written_to_a_restored_volume(site, copy, was_restored_by_1_4):
+    copy["data"][0]["chosen"] = True
+    site.lose_everything()
+    time.sleep(1.1)
+    site.recover(copy)
+    if was_restored_by_1_4:
+        make_record_of_1_4(site)
+    site.fill(volume("shop"), {"orders": "newer"})
+    assert [site.outcome(copy), site.outcome(copy, "set_aside")] == ["restored", "restored"]
+
+
+def test_a_volume_that_was_renamed_for_its_new_node_has_survived(site):
+    former = f"shop.{'f' * 25}"
+    site.add_volume(former, BACKED_UP)
+    copy = site.back_up(volume(former))
+    renamed = site.run_module(swarm_data_adopt.main, former_nodes=["f" * 25])["renamed"][former]
+    site.add_volume(renamed, {"orders": "newer"})
+    os.utime(site.data(renamed) / "orders", (86400, 86400))  # so that only the record can prove it
+    copy["data"][0]["source"] = renamed
+    assert site.outcome(copy) == "survived"
+
+
 @only_volumes
 def test_a_disk_that_was_rolled_back_continues_only_the_backups_before_it(site, data, copy):
-    shutil.copytree(site.root, site.folder / "disk snapshot", symlinks=True)
+    record = site.data("shop").with_name("quorate-swarm-lineage.json")
+    snapshot_time = record.stat().st_mtime_ns
     time.sleep(1.1)
     site.fill(data, {"orders": "second"})
     later = site.back_up(data)
-    shutil.rmtree(site.root)
-    (site.folder / "disk snapshot").rename(site.root)
+    os.utime(record, ns=(snapshot_time, snapshot_time))  # a disk snapshot has the same directories
+    site.fill(data, {"orders": "first, and started again"})
+    (asked,) = site.recover(later, check=True)["data"]
+    since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(snapshot_time // 10**9))
+    assert asked["other_content"]["outdated_since"] == since
     assert [site.outcome(copy), site.outcome(later)] == ["survived", "failed"]
     site.lose_everything()
     assert [site.outcome(copy), site.outcome(later)] == ["restored", "failed"]

@@ -84,9 +84,12 @@ class _BlankRestore:
         copies = self._planned_copies()
         self._by_place = {(copy.node_id, copy.data): copy for copy in copies}
         self._by_path = PathIndex((copy.path, copy) for copy in copies if copy.method != "dump")
-        self._by_mount = {}
+        #: By service, source and slot. A global task finds an older copy by its host name, which is empty for lost data.
+        self._by_mount: dict[tuple[str, str, int | str], Copy] = {}
         for copy in copies:
             self._by_mount.update({(use.service, use.template, slot): copy for use in copy.uses for slot in use.slots})
+            for hostname in (self._point.hostname(copy.node_id), "") if copy.point else ():
+                self._by_mount.update({(use.service, use.template, hostname): copy for use in copy.uses})
         #: By service, the dependencies that a copy has settled.
         self._stored_paths: dict[str, set[str]] = collections.defaultdict(set)
         for copy in copies:
@@ -135,6 +138,8 @@ class _BlankRestore:
         """The copy of that very place, of the same mount on another node, or of a directory around it."""
         found = [self._by_place.get((need.node_id, need.data))]
         found += [self._by_mount.get((service, need.template, slot)) for slot in need.slots if slot]
+        if not any(need.slots):
+            found.append(self._by_mount.get((service, need.template, self._point.hostname(need.node_id))))
         for outer in (*self._by_path.at(need.path), *self._by_path.above(need.path)):
             if outer.node_id == need.node_id and need.path[len(outer.path) + 1 :] not in Excludes(outer.excludes):
                 found.append(outer)

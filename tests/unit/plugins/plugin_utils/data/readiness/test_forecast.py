@@ -87,6 +87,25 @@ def test_a_task_on_an_empty_substitute_gets_its_old_data(swarm):
     assert night(swarm)["db"] == ("returns with older data", ["db"])
 
 
+@pytest.mark.parametrize("source", ["proxy", "/srv/proxy"])
+@pytest.mark.parametrize("has_joined_anew", [False, True])
+def test_a_global_service_on_undecided_content_gets_its_old_data(swarm, source, has_joined_anew):
+    del swarm.services["db"]
+    swarm.run("proxy", "w1", source=source)
+    swarm.apps["proxy"] = app("proxy", source, on=["w1"], is_global=True)
+    night(swarm)
+    for snapshot in swarm.points.stored.values() if has_joined_anew else ():  # so the point has another node ID
+        snapshot["files"]["manifest.json"] = snapshot["files"]["manifest.json"].replace(b"id-w1", b"former-w1")
+    swarm.data["w1"][source] = Stored("stock files", is_undecided=True)
+
+    readiness = swarm.back_up().readiness
+
+    (proxy,) = (service for service in readiness.services if service.name == "proxy")
+    assert not any("no recovery point has" in gap.problem for gap in proxy.gaps)
+    assert any(swarm.content_of(copy).startswith(source) for copy in swarm.read().copies)
+    assert proxy.outcome == "returns with older data"
+
+
 def test_a_silent_node_has_older_data(swarm):
     night(swarm)
     swarm.down.add("w1")

@@ -139,7 +139,7 @@ def ask(play: Play) -> Preview:
         preview.intent = f"{preview.intent} The data above will be restored first.".strip()
     found = recreation.dry_run(play).value
     if found and not preview.intent:
-        preview.failures += recreation.left_stopped_failures(found)
+        preview.failures += [*recreation.left_stopped_failures(found), *data.kept(play, "data_checked").problems]
     return preview
 
 
@@ -213,15 +213,16 @@ def _intent(found: BringBackResult, *, start: bool) -> str:
 
 @PLANNER.phase(
     required=["__swarm_plan", "__swarm_asked", "__swarm_made"],
-    optional=["__swarm_archive_taken", "__swarm_data_outcome"],
+    optional=["__swarm_archive_taken", "__swarm_data_checked", "__swarm_data_outcome"],
 )
 def report(play: Play) -> Plan:
     """Report the objects, and fail for data that was not restored."""
     asked = play.outcome("asked", Preview).value
-    data = play.required("data_outcome", DataRestored) if asked and asked.restore_data else DataRestored()
+    data = play.required("plan", RecreationPlan).data.outcome(play)
     summary = Plan() if asked and not asked.missing else _object_report(play, data.held_back)
     summary.failures += data.problems
     report_older_data(summary, data.older)
+    data.report_kept(summary)
     return summary
 
 

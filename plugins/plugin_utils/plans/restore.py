@@ -47,7 +47,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_sw
     DataPlan,
     DataRestored,
     chosen_point,
-    data_problems,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import report_older_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
@@ -569,7 +568,7 @@ add_application_check(
         "__restore_expected",
         "__swarm_applications",
     ],
-    optional=[*REJOIN_OPTIONAL, "__swarm_data_outcome", "__swarm_late_outcome"],
+    optional=[*REJOIN_OPTIONAL, "__swarm_data_checked", "__swarm_data_outcome", "__swarm_late_outcome"],
 )
 def report(play: Play) -> RestoreReport:
     """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
@@ -581,8 +580,9 @@ def report(play: Play) -> RestoreReport:
     lines = rejoins.lines
     failures = rejoins.failures
     failures += _expectation_failures(play.host_infos("expected"), play.shared.swarm_expect)
-    if restore.restore_data:
-        failures += data_problems(play)
+    comparison = play.outcome("compare", ArchiveComparison).value
+    data = comparison.data.outcome(play) if comparison and not play.check else DataRestored()
+    failures += data.problems
     if restore.late.steps:
         failures += play.required("late_outcome", DataRestored).problems
     if result:
@@ -590,7 +590,6 @@ def report(play: Play) -> RestoreReport:
         lines += result.point.summary if result.point else []
         lines += restore.trust
     lines += description.caveats(restoration, restore)
-    comparison = play.outcome("compare", ArchiveComparison).value
     if comparison and result:  # the check of the applications cannot see a proxy that runs, but routes nothing
         lines += map(warning, comparison.engine_warnings)
     if comparison and restoration.options.join and not play.check:
@@ -620,6 +619,7 @@ def report(play: Play) -> RestoreReport:
         summary.next_step = CHECK_HEALTH
         restored = (play.outcome(name, DataRestored).value for name in ("data_outcome", "late_outcome"))
         report_older_data(summary, {name: text for part in restored if part for name, text in part.older.items()})
+        data.report_kept(summary)
     return summary
 
 

@@ -135,6 +135,7 @@ def swarm_data_restore(call: Call) -> Json:
     """A host with C(download_fails) passes the check, and fails afterwards. C(commands) records the restore commands.
 
     With C(keep_going), a missing snapshot fails only its own data, and so does a dump on a host with C(command_fails).
+    The volumes among its C(survivors) have a proof.
     """
     host, options, result = call.host, call.options, DataRestoreResult()
     if options["state"] == "released":
@@ -153,7 +154,9 @@ def swarm_data_restore(call: Call) -> Json:
                 continue
             action = _restore(call, snapshot, source)
             is_aside = action == "replaced" and options["state"] != "downloaded" and not call.check
-            result.data.append(RestoredData("volume", source, action, f"{source}.before-restore" if is_aside else ""))
+            aside = f"{source}.before-restore" if is_aside else ""
+            proof = "survived" if action == "kept" and source in host.get("survivors", ()) else ""
+            result.data.append(RestoredData("volume", source, action, aside, kept_because=proof))
             result.changed |= action != "kept"
     result.has_work = result.changed
     return encode(result)

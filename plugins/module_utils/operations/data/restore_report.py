@@ -84,8 +84,7 @@ def _content_notes(entry: PlannedDownload) -> t.Iterator[str]:
     download = entry.download
     found = entry.found
     decision = entry.decision
-    data = download.stagings[0].location.data
-    command = f"ansible-playbook quorate.swarm.restore_data -e restore_data={shlex.quote(data.selector)}"
+    location = download.stagings[0].location
     if found.different and not decision.sets_aside:
         yield warning(f"The backup has another version of {abridged(found.different)}, which is NOT restored")
     if decision.action == "add":
@@ -97,17 +96,15 @@ def _content_notes(entry: PlannedDownload) -> t.Iterator[str]:
             f"The backup of {download} is NOT taken, because it controls who can log in to this host. "
             "quorate.swarm.restore_files fetches the backed-up version."
         )
-    if found.controls_logins:
-        return
     owner = download.snapshot.data[0].owner.partition(":")[0]
-    if found.proof == "identical" and owner not in ("0", str(download.stagings[0].location.path.stat().st_uid)):
+    if (
+        found.proof == "identical"
+        and not found.controls_logins
+        and owner not in ("0", str(location.path.stat().st_uid))
+    ):
         yield warning(
             f"The {download} belonged to user {owner}, and has another owner now. If its service cannot write there, "
-            f"run: {command}"
-        )
-    if (found.proof, download.snapshot.other_content) == ("survived", "set_aside"):
-        yield warning(
-            f"The backup of {download} is NOT taken, because its data has survived. To replace it, run: {command}"
+            f"run: ansible-playbook quorate.swarm.restore_data -e restore_data={shlex.quote(location.data.selector)}"
         )
 
 

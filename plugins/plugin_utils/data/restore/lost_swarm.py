@@ -11,9 +11,10 @@ import posixpath
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import is_named, rendered
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, is_named, rendered
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult, RestoredData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import version1
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
@@ -26,17 +27,25 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.left_da
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_data import DataMovedSinceBackup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import older_dump_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import OptionalTargets
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import ContentChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import (
+    ContentChoice,
+    restore_data_command,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.read_path import ReadPath
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import Environments, HostSteps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.standalone import recreation_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity, detail, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 _ATTEMPTED = "restore the data"
+_WHY_KEPT = {
+    "survived": "because it has survived",
+    "chosen": "as you chose",
+    "differs": "because the host has other versions of its files",
+}
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -46,6 +55,13 @@ class DataRestored(Plan):
     problems: list[str] = dataclasses.field(default_factory=list)
     held_back: list[str] = dataclasses.field(default_factory=list)  #: `service/NAME` of those that lack their data
     older: dict[str, str] = dataclasses.field(default_factory=dict)  #: see HostReports
+    kept: list[str] = dataclasses.field(default_factory=list)  #: sentences on the data that stays instead of its backup
+
+    def report_kept(self, report: Plan) -> None:
+        """Name the kept data in a final report, and in its verdict if it has one."""
+        report.lines += map(detail, self.kept) if report.verdict else self.kept
+        report.verdict += [f"  {sentence}" for sentence in self.kept if report.verdict]
+        report.closing_warnings += self.closing_warnings  # of a dry run: a registered outcome has printed its own
 
 
 @dataclasses.dataclass
@@ -230,17 +246,59 @@ class DataPlan:
     def checked(self, play: Play, operation: str = "restore") -> Plan:
         """The plan's lines and obstacles, from the dry run of roles/swarm/tasks/data/check.yml."""
         found = restoring.describe(play, "data_checked", self.hosts, is_done=False)
-        lines = [
-            *self.lines,
-            *found.lines,
-            *found.closing_warnings,
-            *(warning(text) for text in (*self.refusals, *found.problems)),
-        ]
-        if self.refusals or found.problems:
+        kept = self.kept(play, "data_checked", is_done=False)
+        problems = [*self.refusals, *found.problems, *kept.problems]
+        lines = [*self.lines, *found.lines, *kept.closing_warnings, *map(warning, problems)]
+        if problems:
             lines.append(warning("everything else will be restored, and the run will then fail"))
         lines += ContentChoice(play).offers(found.undecided, operation, self.cluster_id, is_done=False)
         lines += [data.stopping_advice(self.cluster_id) for data in found.in_use]
         return Plan(lines=lines, failures=[*found.failures, *self._empty_shares(play)])
+
+    def kept(self, play: Play, name: str, *, is_done: bool = True) -> DataRestored:
+        """Name the data that a registered result keeps instead of its backup, with the command that takes the backup."""
+        kept = DataRestored()
+        for (reason, severity, point), places in self._kept_places(play, name).items():
+            names = abridged(f"{data} on {host}" for host, data in places)
+            sentence = f"{'Kept' if is_done else 'Will be kept'} instead of restored, {_WHY_KEPT[reason]}: {names}"
+            command = restore_data_command((data for host, data in places), point, self.cluster_id)
+            advice = f"{sentence}. To replace it with the backup, run: {command}"
+            kept.kept.append(advice if severity is Severity.INFO else sentence)
+            if severity is Severity.WARNING:
+                kept.closing_warnings.append(warning(advice))
+            elif severity is Severity.ERROR:
+                kept.problems.append(f"swarm_data_take_backup cannot replace this data. {advice}")
+        return kept
+
+    def _kept_places(self, play: Play, name: str) -> dict[tuple[str, Severity, str], list[tuple[str, LocalData]]]:
+        """The kept data with its hosts, by reason, severity and recovery point."""
+        results: list[tuple[str, RestoredData]] = []
+        for host in self.hosts:
+            result = play.outcome(name, DataRestoreResult, host).value or DataRestoreResult()
+            results += [(host, data) for data in result.data]
+        # A name applies to all hosts, so it may have been given for the content of another one.
+        answered = {
+            data.source
+            for host, data in results
+            if data.other_content or data.action == "replaced" or data.kept_because == "restored"
+        }
+        choice = ContentChoice(play)
+        places = collections.defaultdict(list)
+        for host, data in results:
+            reason = "differs" if data.differs else data.kept_because
+            if reason not in _WHY_KEPT:
+                continue
+            local = LocalData(data.kind, data.source)
+            severity = Severity.WARNING if data.differs else Severity.INFO
+            if self.hosts[host].has_choice(data.source, "set_aside"):
+                is_meant = data.differs or (choice.takes_by_name(local) and data.source not in answered)
+                severity = Severity.ERROR if is_meant else Severity.WARNING
+            places[reason, severity, self.hosts[host].points[str(local)]].append((host, local))
+        return places
+
+    def outcome(self, play: Play) -> DataRestored:
+        """What restored() has found. If there was nothing to restore, the dry run says what was kept."""
+        return play.outcome("data_outcome", DataRestored).value or self.kept(play, "data_checked")
 
     def has_work(self, play: Play) -> bool:
         """Whether the dry run has found anything to restore."""
@@ -267,14 +325,14 @@ class DataPlan:
                 f"{', '.join(failed)} will not start on empty data, unless the swarm already has it, and it is global or "
                 "only reads the data. Correct the cause, and run the same command again: what was restored stays."
             )
-        held_back = [f"service/{name}" for name in names]
-        return DataRestored(
+        kept = self.kept(play, "data_restored")
+        return dataclasses.replace(
+            kept,
             lines=lines,
             failures=found.failures,
-            problems=problems,
-            held_back=held_back,
+            problems=[*problems, *kept.problems],
+            held_back=[f"service/{name}" for name in names],
             older=found.older,
-            closing_warnings=found.closing_warnings,
         )
 
 
@@ -308,12 +366,6 @@ def _declaration_lines(point: Point) -> list[str]:
     """Plan lines about the storage declarations of the point, which Settings.get() adds to the variables."""
     declared = [f"swarm_{name}={','.join(own)}" for name, own in dataclasses.asdict(point.declarations).items() if own]
     return [f"The recovery point adds to this run: {'; '.join(declared)}"] if declared else []
-
-
-def data_problems(play: Play) -> list[str]:
-    """The single images and copies that this run could not restore."""
-    restored = play.outcome("data_outcome", DataRestored).value
-    return restored.problems if restored else []
 
 
 def chosen_point(play: Play) -> ChosenPoint | None:

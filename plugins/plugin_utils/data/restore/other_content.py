@@ -36,18 +36,23 @@ class UndecidedData:
 
     def __str__(self) -> str:
         subject = f"{self.data} of {', '.join(self.services)}" if self.services else str(self.data)
-        return (
+        text = (
             f"{self.host}: {subject} has other content than its backup, and is NOT restored until you choose. "
             f"On the host: {_side(self.content.present)}. In the backup: {_side(self.content.backup)}."
         )
+        if self.content.outdated_since:
+            text += (
+                f" The content has missed the backups since {self.content.outdated_since}, so it is probably OLDER, such "
+                "as a disk snapshot. A service that has started on it makes its newest change look recent."
+            )
+        return text
 
     def stopping_advice(self, cluster_id: str) -> str:
         """Say how to take the backup although containers use the content."""
         return (
             f"{self.host}: before you take the backup of {self.data}, stop {abridged(self.content.containers)}. "
-            "In a running swarm, this command stops the services for you: ansible-playbook "
-            f"quorate.swarm.restore_data -e restore_data={shlex.quote(self.data.selector)} "
-            f"-e swarm_recovery_point={self.point} -e swarm_archive_cluster_id={cluster_id}"
+            "In a running swarm, this command stops the services for you: "
+            f"{restore_data_command([self.data], self.point, cluster_id)}"
         )
 
 
@@ -81,6 +86,10 @@ class ContentChoice:
             raise Refused(f"restore {', '.join(map(str, data))}", f"both {_TAKE} and {_KEEP} name it", remedy)
         return "fail"
 
+    def takes_by_name(self, data: LocalData) -> bool:
+        """Whether the user has asked for the backup of exactly this volume or path."""
+        return any(selector.text == data.selector for selector in self._selectors[_TAKE])
+
     def offers(
         self, undecided: t.Sequence[UndecidedData], operation: str, cluster_id: str, *, is_done: bool
     ) -> list[str]:
@@ -93,9 +102,10 @@ class ContentChoice:
             f"To take the backup{now} and set the content aside, {self._command(_TAKE, entries, operation)}",
             f"To keep the content{now} and go without the backup, {self._command(_KEEP, entries, operation)}",
         ]
-        lines.append(
-            "Keep the content if it is your own newer data, such as a disk or files that you have carried over."
-        )
+        if not all(found.content.outdated_since for found in undecided):
+            lines.append(
+                "Keep the content if it is your own newer data, such as files that you have carried over in full."
+            )
         if len(entries) > 1:
             lines.append("To choose for each of them, divide the names between the two variables.")
         for found in undecided:
@@ -105,11 +115,7 @@ class ContentChoice:
         return lines
 
     def _command(self, variable: str, entries: t.Iterable[str], operation: str) -> str:
-        entries = [*(selector.text for selector in self._selectors[variable]), *entries]
-        if all(re.fullmatch(r"[\w./-]+", entry) for entry in entries):
-            settings = [f"{variable}={','.join(entries)}"]
-        else:
-            settings = [json.dumps({variable: entries})]
+        settings = [_list_setting(variable, [*(selector.text for selector in self._selectors[variable]), *entries])]
         is_confirmed = self._play.options.get("confirmed")
         if is_confirmed and not self._play.check and self._play.options.get("replace_state"):  # this run replaces it
             settings.append(f"{operation}_replace_state=false")
@@ -117,6 +123,21 @@ class ContentChoice:
             settings.append(f"{operation}_confirmed=true")
         options = " ".join(f"-e {shlex.quote(setting)}" for setting in settings)
         return f"run: {self._play.command} {options}" if self._play.command else f"repeat your command with: {options}"
+
+
+def restore_data_command(data: t.Iterable[LocalData], point: str, cluster_id: str) -> str:
+    """The command that plans to replace these volumes and paths by their copies in a point."""
+    setting = _list_setting("restore_data", list(dict.fromkeys(part.selector for part in data)))
+    return (
+        f"ansible-playbook quorate.swarm.restore_data -e {shlex.quote(setting)} "
+        f"-e swarm_recovery_point={point} -e swarm_archive_cluster_id={cluster_id}"
+    )
+
+
+def _list_setting(variable: str, entries: t.Sequence[str]) -> str:
+    if all(re.fullmatch(r"[\w./-]+", entry) for entry in entries):
+        return f"{variable}={','.join(entries)}"
+    return json.dumps({variable: entries})
 
 
 def _side(summary: ContentSummary) -> str:

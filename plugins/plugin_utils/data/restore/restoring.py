@@ -100,10 +100,10 @@ class HostSteps:
     def optional_paths(self) -> list[str]:
         return [snapshot.data[0].source for snapshot in self.snapshots if snapshot.optional]
 
-    def lacks_choice(self, source: str) -> bool:
-        """Whether the user has not said what to do with other content in a volume or path."""
-        unchosen = (snapshot for snapshot in self.snapshots if snapshot.other_content == "fail")
-        return any(data.source == source for snapshot in unchosen for data in snapshot.data)
+    def has_choice(self, source: str, choice: str) -> bool:
+        """Whether a volume or path has this value of other_content."""
+        chosen = (snapshot for snapshot in self.snapshots if snapshot.other_content == choice)
+        return any(data.source == source for snapshot in chosen for data in snapshot.data)
 
     @property
     def has_only_optional_work(self) -> bool:
@@ -326,8 +326,6 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
     reports.problems += [f"{host}: {problem}" for problem in result.failed_images.values()]
     reports.lines += [warning(f"{host}: {problem}") for problem in result.skipped_images.values()]
     for data in result.data:
-        if data.differs:
-            _add_difference(reports, host, steps, LocalData(data.kind, data.source))
         if data.action == "postponed":
             continue
         name = str(LocalData(data.kind, data.source))
@@ -344,7 +342,7 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
             undecided = UndecidedData(
                 host, LocalData(data.kind, data.source), data.other_content, users, steps.points[name]
             )
-            if steps.lacks_choice(data.source):
+            if steps.has_choice(data.source, "fail"):
                 reports.undecided.append(undecided)
                 problem = str(undecided)
             elif data.other_content.containers and not data.other_content.can_wait:
@@ -368,18 +366,6 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
                 "list it in swarm_disposable_volumes"
             )
         )
-
-
-def _add_difference(reports: HostReports, host: str, steps: HostSteps, data: LocalData) -> None:
-    """Say how to replace an optional path that keeps other files. That is a problem if the user has chosen its backup."""
-    text = (
-        f"{host}: {data} has other files than its backup. To replace it, run: ansible-playbook quorate.swarm.restore_data "
-        f"-e restore_data={shlex.quote(data.selector)} -e swarm_recovery_point={steps.points[str(data)]}"
-    )
-    if steps.lacks_choice(data.source):
-        reports.closing_warnings.append(warning(text))
-    else:
-        reports.problems.append(text)
 
 
 def _created_lines(host: str, result: DataRestoreResult, *, is_done: bool) -> t.Iterator[str]:

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_sw
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import ContentChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import (
@@ -158,3 +159,64 @@ def test_a_differing_optional_path_fails_only_if_its_backup_was_chosen(choice):
     found = plan.restored(play)
     assert bool(found.problems) == (choice == "set_aside")
     assert f"restore_data=/srv/keys -e swarm_recovery_point={point.id}" in (found.problems or found.closing_warnings)[0]
+
+
+def kept_outcome(results, take=()):
+    """What a restore reports if its hosts have these results for the volume of a global service."""
+    copies = [copy_of("logs", node, use("agent", "logs", 0)) for node in ("w1", "w2")]
+    data = {host: {"data": [{"kind": "volume", "source": "logs", **result}]} for host, result in results.items()}
+    play = hosts.play({name: fresh(name) for name in ("m1", "w1", "w2")}, task_results={"data_restored": data})
+    play = dataclasses.replace(play, options={**play.options, "swarm_data_take_backup": list(take)})
+    point = point_of(*copies)
+    plan = DataPlan.of(play, ChosenPoint(point, []), Succession.of(point.nodes, play.infos, {}, "restore_nodes"), {})
+    return plan.restored(play)
+
+
+SURVIVED = {"action": "kept", "kept_because": "survived"}
+
+
+@pytest.mark.parametrize(
+    ("other", "fails"),
+    [
+        (SURVIVED, True),
+        ({"action": "restored"}, True),
+        ({"action": "replaced"}, False),
+        ({"action": "kept", "kept_because": "restored"}, False),
+    ],
+    ids=["all survivors", "a blank host", "the printed command", "its rerun"],
+)
+def test_a_name_that_answers_the_question_of_another_host_does_not_fail_for_a_survivor(other, fails):
+    outcome = kept_outcome({"w1": SURVIVED, "w2": other}, take=["volume/logs"])
+    assert (bool(outcome.problems), bool(outcome.closing_warnings)) == (fails, not fails)
+
+
+def test_the_verdict_has_a_command_for_each_reason_to_keep_data():
+    report = Plan(verdict=["swarm blue is restored"])
+    outcome = kept_outcome({"w1": SURVIVED, "w2": {"action": "kept", "kept_because": "chosen"}})
+    outcome.report_kept(report)
+    survived, chosen = report.verdict[1:]
+    assert "has survived: volume logs on w1." in survived and "as you chose: volume logs on w2." in chosen
+    assert all(
+        "restore_data -e restore_data=volume/logs -e swarm_recovery_point=2" in line for line in (survived, chosen)
+    )
+    assert not outcome.problems and not outcome.closing_warnings
+
+
+def test_differing_files_are_a_warning_and_in_the_verdict_but_identical_ones_are_neither():
+    report = Plan(verdict=["swarm blue is restored"])
+    outcome = kept_outcome({"w1": {"action": "kept", "differs": True}, "w2": {**SURVIVED, "kept_because": "identical"}})
+    outcome.report_kept(report)
+    assert report.verdict[1:] == [
+        "  Kept instead of restored, because the host has other versions of its files: volume logs on w1"
+    ]
+    assert len(outcome.closing_warnings) == 1 and not outcome.problems
+
+
+@pytest.mark.parametrize("since", ["", "2026-01-24T00:00:00Z"])
+def test_content_that_has_missed_backups_is_not_offered_as_newer_data(since):
+    side = {"files": 1, "size": 1, "newest": "2026-02-01T00:00:00Z"}
+    content = {"present": side, "backup": side, "outdated_since": since}
+    result = {"w1": {"data": [{"kind": "volume", "source": "db", "action": "failed", "other_content": content}]}}
+    plan, play = planned(point_of(DB, db="load"), data_checked=result)
+    text = " ".join(plan.checked(play).lines)
+    assert (f"missed the backups since {since}" in text, "your own newer data" in text) == (bool(since), not since)

@@ -12,7 +12,7 @@ from test_own_swarm import output_of, site
 
 __all__ = ["site"]  # a fixture
 
-KEPT = "Kept instead of restored, because it has survived: "
+KEPT = " instead of restored, because it has survived: "
 COMMAND = "To replace it with the backup, run: ansible-playbook quorate.swarm.restore_data -e restore_data=volume/db"
 
 
@@ -35,7 +35,7 @@ def test_a_survivor_stays_and_fails_only_a_run_that_names_it(site, taken, fails)
     for attempt in ("restores the data of m1", "has nothing to restore"):
         run = Run(site.world, "restore", options)
         assert bool(run.failures) is fails, attempt
-        assert f"{KEPT}volume db on w1" in output_of(run) and COMMAND in output_of(run), attempt
+        assert f"Kept{KEPT}volume db on w1" in output_of(run) and COMMAND in output_of(run), attempt
         assert all(COMMAND in failure for failure in run.failures.values())
         assert data_of(site) == {**DATA, "w1": {**DATA["w1"], "db": "encrypted"}}
 

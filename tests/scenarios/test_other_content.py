@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+import shutil
 
 from helpers import markers
 from helpers.markers import Site
@@ -82,6 +83,32 @@ def test_the_printed_command_keeps_the_content_when_nothing_else_is_left_to_rest
         plan = site.run(*RESTORE, check_rc=False)
         assert plan.rc == 0 or plan.needs_confirmation, plan.readable()[-6000:]
         assert "will be restored first" in first.stdout and "will be restored first" not in plan.stdout
+
+
+def test_half_a_copied_volume_gets_the_question_and_a_reattached_one_is_in_the_verdict(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 0) as lab:
+        site = Site(lab, playbook, tmp_path / "points")
+        host = lab.hosts["m1"]
+        for name in ("copied", "attached"):
+            markers.create(host, name, name)
+        tasks = markers.tasks(lab, 2)
+        site.back_up()
+        markers.overwrite(lab, tasks["attached.1"], "newer")
+        host.run("echo first file > /var/lib/docker/volumes/copied/_data/arrived")
+        old = (host.docker_directory / "volumes").rename(lab.files.directory / "detached")
+        host = replace_host(lab)
+        (old / "attached").rename(host.docker_directory / "volumes/attached")
+        shutil.copytree(old / "copied", host.docker_directory / "volumes/copied", ignore=shutil.ignore_patterns("id"))
+        host.run("systemctl restart docker.service")
+
+        first = site.run(*RESTORE, "restore_confirmed=true", check_rc=False)
+        assert first.rc == 2 and "volume copied of copied has other content" in first.stdout, first.readable()[-6000:]
+        second = site.run("restore", *offered(first))
+
+        assert markers.identities(markers.tasks(lab, 2)) == {**markers.identities(tasks), "attached.1": "newer"}
+        assert "Kept instead of restored, because it has survived: volume attached on m1." in second.stdout
+        site.run("restore_data", *offered(second, "replace it with the backup"), "restore_data_confirmed=true")
+        assert markers.identities(markers.tasks(lab, 2)) == markers.identities(tasks)
 
 
 def test_the_backup_replaces_a_deployment_that_still_runs(lab_factory, playbook, tmp_path):

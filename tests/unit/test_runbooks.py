@@ -78,7 +78,7 @@ def test_commands_run_and_options_exist(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     called = set(re.findall(r"ansible-playbook[^\n]* quorate\.swarm\.(\w+)", text))
     assert called <= set(PLAYBOOKS)
-    text = re.sub(r"\]\([^)]*\)|[\w/]+\.(vault\.yml|json)|docs/[\w/]+", "", text)
+    text = re.sub(r"\]\([^)]*\)|[\w/]+\.(vault\.yml|json|py)\b|docs/[\w/]+", "", text)
     # neither the name of an archive, nor a field of its manifest
     words = re.findall(r"\b(?!unlock_key)[a-z]+(?:_[a-z]+)+\b", text)
     names = {name for name in words if name.startswith(tuple(f"{role}_" for role in ROLES))}

@@ -329,8 +329,8 @@ argument_specs:
         description:
           - The data for which C(restore) and C(replay) take the backup if a host has other content in its place. That
             content is set aside. Entries are V(all), services, stacks, volumes or paths. Data that has provably
-            survived always stays; if an entry is exactly its volume or path, the run fails and prints the C(restore_data)
-            command that replaces it. Set it with C(-e) for a single run.
+            survived always stays; if an entry is exactly its volume or path, the run fails and prints the
+            C(restore_data) command that replaces it. Set it with C(-e) for a single run.
         type: list
         elements: str
         default: []

@@ -285,7 +285,7 @@ class DataPlan:
         choice = ContentChoice(play)
         places = collections.defaultdict(list)
         for host, data in results:
-            reason = "differs" if data.differs else data.kept_because
+            reason: str = "differs" if data.differs else data.kept_because
             if reason not in _WHY_KEPT:
                 continue
             local = LocalData(data.kind, data.source)

@@ -248,7 +248,8 @@ class NextStep:
     command: str
 
     def __str__(self) -> str:
-        return f"To {self.purpose}: {self.command}"
+        separator = "\n" if "\n" in self.command else " "
+        return f"To {self.purpose}:{separator}{self.command}"
 
 
 CHECK_HEALTH = NextStep("check the swarm", "ansible-playbook quorate.swarm.health")

@@ -115,7 +115,7 @@ class ActionModule(ActionBase):
         options = dict(options)
         if "place" in options:
             entry = entry_at(settings.get("swarm_copies"), options.pop("place"))
-            options.update(source_options(entry))
+            options = {**source_options(entry), **options}
             if not allows_become(entry):  # the task keyword alone would lose against ansible_become
                 self._connection.set_become_plugin(None)
         if is_path(archive) or names_place(options):

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import itertools
+import json
 import re
 import shlex
 import shutil
@@ -133,6 +134,31 @@ def test_a_manager_that_is_not_replaced_must_be_declared_lost(site, copies):
     assert "Will join m2 as a manager" in plan.output
     confirm(site, plan)
     assert site.world.hosts["m2"]["cluster"] == RED
+
+
+def test_a_host_that_replaces_a_lost_manager_is_named_as_joining(site, copies):
+    store(site, "m1", copies, OLD)
+    lose(site)
+    plan = site.play("restore", "restore_lost_managers=m2,m3")
+    assert "Will join m2, m3 as managers" in plan.output, plan.output
+    confirm(site, plan)
+    assert site.world.hosts["m3"]["cluster"] == RED
+
+
+def test_the_completion_of_a_restore_warns_of_hosts_without_a_node(site, copies):
+    site.world.add_swarm(BLUE, ["b1"])
+    store(site, "b1", copies, OLD)
+    lose(site, *MANAGERS, "w1")
+    assert "WARNING: the backup has no node for m1, m2, m3, w1" in site.play("restore").output
+
+
+def test_a_destination_is_listed_within_a_time_limit(site, copies):
+    store(site, "m1", copies, OLD)
+    offsite = {"host": "localhost", "repository": f"local:{site.controller}/gone", "password": "x", "timeout": 7200}
+    configure(site, swarm_copies=[str(copies), offsite])
+    assert site.play("history", "--limit=m1", "swarm_archive=latest").status == 0
+    calls = map(json.loads, (site.world.folder / "all_calls").read_text().splitlines())
+    assert [options["timeout"] for dummy, dummy, options in calls if options.get("repository")] == [90]
 
 
 def test_two_swarms_in_one_place_are_refused(site, copies):

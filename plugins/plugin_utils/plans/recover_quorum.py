@@ -261,7 +261,7 @@ def plan(play: Play) -> RecoveryPlan:
         recovery.lines += preview.impact or ()
     options = play.options_for(RecoverQuorumOptions)
     if options.join:
-        recovery.lines += describe_joins(expected_joins(play, recovery.survivor, recovery.cluster_id, lost))
+        recovery.lines += describe_joins(expected_joins(play, recovery.survivor, recovery.cluster_id))
     newer_logs = list(_newer_logs(infos))
     recovery.lines += map(warning, newer_logs)
     recovery.intent = " ".join([_intent(recovery, joins=options.join), *newer_logs])

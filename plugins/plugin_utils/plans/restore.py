@@ -67,6 +67,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, parking, replacements
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import describe_joins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import (
     REJOIN_OPTIONAL,
@@ -314,7 +315,10 @@ def compare(play: Play) -> ArchiveComparison:
 def _add_replacements(comparison: ArchiveComparison, play: Play, restoration: Restoration, manifest: Manifest) -> None:
     """Decide which hosts replace lost nodes, and which data they get."""
     chosen = chosen_point(play)
-    comparison.joins = replacements.join_lines(play, restoration.host, manifest, chosen.point if chosen else None)
+    comparison.joins = describe_joins(replacements.expected_joins(play, restoration.host, manifest))
+    comparison.strangers = replacements.stranger_warnings(
+        play, restoration.host, manifest, chosen.point if chosen else None
+    )
     if not chosen and not restoration.options.nodes:
         comparison.namesake = replacements.find_namesake(play, restoration.host, manifest)
         return
@@ -409,6 +413,8 @@ def plan(play: Play) -> RestorePlan:
             restore.through = "" if play.check else restoration.host
     if not restore.intent and not restore.failures and play.needs_confirmation:
         description.add_completion(restore, restoration.host, previewed_changes(play))
+    if not restore.failures:
+        restore.lines += comparison.strangers
     if restore.rotate and not restore.failures:
         restore.lines.append(description.rotation_line(applies_archive=comparison.verify))
     if restore.pinned and play.command:  # a choice of content confirms this plan

@@ -40,17 +40,16 @@ def lost_hosts(play: Play) -> list[str]:
 
 
 def expected_joins(
-    play: Play, first: str, cluster_id: str, lost: t.Sequence[str], node_ids: t.Container[str] | None = None
+    play: Play, first: str, cluster_id: str, node_ids: t.Container[str] | None = None
 ) -> dict[str, Role]:
     """Return the hosts that add_joins() will join once `first` is the only manager, each with its role.
 
     A worker of the swarm reconnects instead, unless it is missing from `node_ids`, the nodes that the manager will know.
     """
     managers = play.latest("swarm_managers_group")
-    excluded = {first, *host_names.hosts_named(lost, managers)}
     roles: dict[str, Role] = {}
     for host, info in {**managers, **play.latest("swarm_workers_group")}.items():
-        if host in excluded or info.is_silent or info.cluster_id not in ("", cluster_id):
+        if host == first or info.is_silent or info.cluster_id not in ("", cluster_id):
             continue
         is_worker = info.state == "worker" or info.state_directory.role == "worker"
         if not (info.cluster_id and is_worker and (node_ids is None or info.node_id in node_ids)):

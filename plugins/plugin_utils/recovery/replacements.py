@@ -77,29 +77,30 @@ def find_namesake(play: Play, host: str, manifest: Manifest) -> str:
     return "" if namesake == host else namesake
 
 
-def join_lines(play: Play, host: str, manifest: Manifest, point: Point | None) -> list[str]:
-    """Name the hosts that will join the restored manager on `host`, and warn of those that replace no node."""
-    options = play.options_for(RestoreOptions)
-    if not options.join:
-        return []
-    archived = {node.id for node in manifest.inventory.nodes}
-    roles = joins.expected_joins(play, host, manifest.cluster.id, options.lost_managers, archived)
-    lines = joins.describe_joins(roles)
+def expected_joins(play: Play, host: str, manifest: Manifest) -> dict[str, joins.Role]:
+    """Return the hosts that will join the restored manager on `host`, each with its role."""
+    if not play.options_for(RestoreOptions).join:
+        return {}
+    return joins.expected_joins(play, host, manifest.cluster.id, {node.id for node in manifest.inventory.nodes})
+
+
+def stranger_warnings(play: Play, host: str, manifest: Manifest, point: Point | None) -> list[str]:
+    """Warn of the hosts that will join although they are in no swarm, and replace no node."""
     nodes = {node.id: node for node in (*nodes_of(manifest), *(point.nodes if point else ()))}
-    successors = _matched(play, list(nodes.values()), manifest.cluster.id, host).hosts.values()
-    strangers = [name for name in roles if name not in successors and not play.infos[name].cluster_id]
-    # A host that is reached by delegation is never a successor.
+    own = {host, *_matched(play, list(nodes.values()), manifest.cluster.id, host).hosts.values()}
     hostnames = {node.hostname for node in nodes.values()}
-    strangers = [name for name in strangers if name not in play.delegates or play.infos[name].hostname not in hostnames]
-    if strangers:
-        remedy = groups_remedy(play, [host, *successors], strangers)
-        lines.append(
-            warning(
-                f"the backup has no node for {', '.join(strangers)}. A host that joins gets the swarm's tasks and secrets. "
-                f"To leave out hosts of another swarm, {remedy}"
-            )
+    own.update(name for name in play.delegates if play.infos[name].hostname in hostnames)
+    own.update(name for name, info in play.infos.items() if info.cluster_id == manifest.cluster.id)
+    strangers = [name for name in expected_joins(play, host, manifest) if name not in own]
+    if not strangers:
+        return []
+    return [
+        warning(
+            f"the backup has no node for {', '.join(strangers)}. A host that joins gets the swarm's tasks and secrets. "
+            "If it replaces a node of another name, say so in restore_nodes. To leave out hosts of another swarm, "
+            f"{groups_remedy(play, own, strangers)}"
         )
-    return lines
+    ]
 
 
 def check_identity(play: Play, host: str, namesake: str, manifest: Manifest, specs: ArchivedSpecs | None) -> str:

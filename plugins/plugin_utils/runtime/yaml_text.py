@@ -55,4 +55,4 @@ def as_options(variables: t.Mapping[str, object]) -> str:
 
 def is_plain(value: object) -> bool:
     """Whether a value needs no quotes in a shell."""
-    return shlex.quote(str(value)) == str(value)
+    return value == "" or shlex.quote(str(value)) == str(value)

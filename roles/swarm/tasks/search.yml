@@ -14,6 +14,7 @@
 - name: List the archives of each place
   quorate.swarm.swarm_archive_fetch:
     place: "{{ __swarm_place.place | default(omit) }}"
+    timeout: 90 # restic retries a backend that is down for much longer
   loop: "{{ __swarm_places.places | default([]) }}"
   loop_control:
     loop_var: __swarm_place

@@ -92,6 +92,7 @@ class ArchiveComparison(Plan):
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
     merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
     joins: list[str] = dataclasses.field(default_factory=list)  #: lines on the hosts that will join
+    strangers: list[str] = dataclasses.field(default_factory=list)  #: warnings of those that replace no node
     engine_warnings: list[str] = dataclasses.field(default_factory=list)  #: for the plan, and again for the report
     lost_nodes: list[str] = dataclasses.field(default_factory=list)  #: IDs of the nodes that cannot come back
     data: DataPlan = dataclasses.field(default_factory=DataPlan)

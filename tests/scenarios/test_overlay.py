@@ -82,13 +82,17 @@ def test_every_node_learns_at_once_of_a_worker_that_was_outside(
     """By the engines' own timers, that takes up to a minute."""
     with lab_factory(managers=1, workers=2) as lab:
         deploy(lab)
-        outsider = lab.hosts["w2"]
+        manager, worker = lab.hosts["m1"], lab.hosts["w1"]
         with Scene(lab, playbook).firewall("w2", "OUTPUT -p tcp --dport 7946 -j REJECT"):
-            outsider.run(gossip.RESTART)
-            wait_until(lambda: gossip.answering(outsider, "front") == {"w2"}, timeout=120, what="w2 on its own")
-            assert outsider.address not in gossip.peers(lab.hosts["m1"])
+            worker.run("systemctl stop docker.socket docker.service")
+            manager.run(gossip.RESTART)
+            worker.run(gossip.RESTART)
+            wait_until(lambda: gossip.answering(worker, "front") == {"m1", "w1"}, timeout=120, what="m1 and w1")
+            states = ("node", "ls", "--format", "{{.Status}}")
+            wait_until(lambda: manager.docker(*states).split() == ["Ready"] * 3, timeout=60, what="w2")
+            assert lab.hosts["w2"].address not in gossip.peers(manager)
         assert module(lab, "m1", "swarm_gossip")["changed"]
-        wait_until(lambda: "w2" in gossip.answering(lab.hosts["w1"], "front"), timeout=5, what="w2 seen from w1")
+        wait_until(lambda: "w2" in gossip.answering(worker, "front"), timeout=5, what="w2 seen from w1")
 
 
 @pytest.fixture(scope="class")

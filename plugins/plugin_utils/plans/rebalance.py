@@ -96,15 +96,22 @@ def _crowding_warning(play: Play, swarm: Swarm, result: RebalanceResult) -> str:
         f"{node} keeps fewer tasks than other nodes" if count else f"{node} stays empty"
         for node, count in sorted((result.underused_nodes or {}).items())
     ]
-    names = [service.name for service in result.services if service.outcome == "crowded"]
+    crowded = [service for service in result.services if service.outcome == "crowded"]
+    names = [service.name for service in crowded]
+    caution = ""
+    if local := [service.name for service in crowded if service.reason]:
+        caution = (
+            f"The images of {abridged(local)} have no digest, so check that every node has them or can pull them. "
+        )
     options = ["-e", f"rebalance_services={','.join(names)}"]
     if play.options_for(RebalanceOptions).method != "force_update":
         options += ["-e", "rebalance_method=force_update"]
     if not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(swarm.infos):  # others may lack the names
         options += ["--limit", ",".join(swarm.infos)]
     return warning(
-        f"swarm {swarm.cluster_id}: {abridged(nodes)}. Changing that restarts {abridged(names)}, and a service with one task is "
-        f"down until its new task runs. To accept that short outage: ansible-playbook quorate.swarm.rebalance {shlex.join(options)}"
+        f"swarm {swarm.cluster_id}: {abridged(nodes)}. Changing that restarts {abridged(names)}, and a service with one task can be "
+        f"down until its new task runs. {caution}"
+        f"To accept that short outage: ansible-playbook quorate.swarm.rebalance {shlex.join(options)}"
     )
 
 

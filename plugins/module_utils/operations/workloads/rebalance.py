@@ -82,6 +82,12 @@ def _stops_all_tasks(spec: Json) -> bool:
     return not 0 < (spec.get("UpdateConfig") or {}).get("Parallelism", 1) < replicas_of(spec)
 
 
+def _image_without_digest(spec: Json) -> str:
+    """Return the image of a service unless a registry has resolved it; else an empty string."""
+    image = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or ""
+    return "" if "@" in image else str(image)
+
+
 def stall_timeout(spec: Json, wait_timeout: float) -> float:
     """Seconds within which an update must progress: its configured delays, a task's stop time, and the operator's margin."""
     update = spec.get("UpdateConfig") or {}
@@ -217,6 +223,8 @@ class Rebalance:
                 entry.reason = f"{where}. To relieve that node, use quorate.swarm.move_data"
                 continue
             entry.outcome = "crowded"
+            if image := _image_without_digest(self._services[entry.id]["Spec"]):
+                entry.reason = f"its image {image} has no digest, and may exist only on its present node"
             for node in collections.Counter(spread.wanted) - collections.Counter(spread.current):
                 self.underused_nodes[self._names[node]] = load[node]
 
@@ -311,8 +319,8 @@ class Rebalance:
         name = entry.name
         entry.moves = spread.moves
         self.changed = True
-        image = (self._services[service_id]["Spec"]["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or "@"
-        if self._params["method"] == "force_update" and "@" not in image:
+        image = _image_without_digest(self._services[service_id]["Spec"])
+        if self._params["method"] == "force_update" and image:
             words = "has no digest, so a node that pulls it may get another version"
             self._host.warn(f"service {name}: its image {image} {words}")
         if self._host.check:

@@ -348,6 +348,14 @@ def with_outcome(result, outcome):
     return [entry["name"] for entry in result["services"] if entry["outcome"] == outcome]
 
 
+def test_a_crowded_service_says_if_its_image_may_be_local(api, run_module, swarm):
+    services = deploy(api, swarm, ALL_ON_W2)
+    first = with_outcome(run_module(swarm_rebalance.main, services=["*"]), "crowded")[0]
+    services.services[f"id-{first}"]["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] = "built:here"
+    result = run_module(swarm_rebalance.main, services=["*"])
+    assert [entry["name"] for entry in result["services"] if "built:here" in entry["reason"]] == [first]
+
+
 @pytest.mark.parametrize("choice", [{"services": ["*"]}, {"services": ["a*", "[ms]*"]}, {"labels": ["tier"]}])
 def test_only_its_name_stops_the_only_task_of_a_service(api, run_module, swarm, choice):
     services = deploy(api, swarm, ALL_ON_W2, labels={"tier": "front"})

@@ -89,3 +89,10 @@ def test_an_empty_node_gets_a_command_for_its_swarm(others: dict[str, Any], meth
     assert "w1 stays empty, w2 keeps fewer tasks" in text
     assert text.endswith(f"outage: ansible-playbook quorate.swarm.rebalance -e rebalance_services=api,web{ending}")
     assert answer.failures == []
+
+
+def test_the_warning_names_the_services_whose_image_may_be_local() -> None:
+    services = [moved(name="api", outcome="crowded", reason="no digest"), moved(outcome="crowded")]
+    outcomes = {"m1": {"services": services, "underused_nodes": {"w1": 0}}}
+    (text,) = rebalance.report(play(fleet(), **CHOICE, task_results={"outcome": outcomes})).closing_warnings
+    assert "The images of api have no digest" in text

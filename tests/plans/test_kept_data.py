@@ -13,7 +13,7 @@ from test_own_swarm import output_of, site
 __all__ = ["site"]  # a fixture
 
 KEPT = " instead of restored, because it has survived: "
-COMMAND = "To replace it with the backup, run: ansible-playbook quorate.swarm.restore_data -e restore_data=volume/db"
+COMMAND = "If it is damaged or outdated, take the backup: ansible-playbook quorate.swarm.restore_data -e restore_data=volume/db"
 
 
 def lose_managers(site):

@@ -262,13 +262,23 @@ class DataPlan:
             names = abridged(f"{data} on {host}" for host, data in places)
             sentence = f"{'Kept' if is_done else 'Will be kept'} instead of restored, {_WHY_KEPT[reason]}: {names}"
             command = restore_data_command((data for host, data in places), point, self.cluster_id)
-            advice = f"{sentence}. To replace it with the backup, run: {command}"
+            others = self._other_hosts(places)
+            caveat = f" (this also replaces the data of that name on {abridged(others)})" if others else ""
+            advice = f"{sentence}. If it is damaged or outdated, take the backup{caveat}: {command}"
             kept.kept.append(advice if severity is Severity.INFO else sentence)
             if severity is Severity.WARNING:
                 kept.closing_warnings.append(warning(advice))
             elif severity is Severity.ERROR:
                 kept.problems.append(f"swarm_data_take_backup cannot replace this data. {advice}")
         return kept
+
+    def _other_hosts(self, places: t.Collection[tuple[str, LocalData]]) -> list[str]:
+        """The hosts that have data with the name of some kept data, and do not keep it."""
+        others = []
+        for host, steps in self.hosts.items():
+            if any(str(data) in steps.points and (host, data) not in places for dummy, data in places):
+                others.append(host)
+        return others
 
     def _kept_places(self, play: Play, name: str) -> dict[tuple[str, Severity, str], list[tuple[str, LocalData]]]:
         """The kept data with its hosts, by reason, severity and recovery point."""
@@ -277,11 +287,7 @@ class DataPlan:
             result = play.outcome(name, DataRestoreResult, host).value or DataRestoreResult()
             results += [(host, data) for data in result.data]
         # A name applies to all hosts, so it may have been given for the content of another one.
-        answered = {
-            data.source
-            for host, data in results
-            if data.other_content or data.action == "replaced" or data.kept_because == "restored"
-        }
+        answered = {data.source for host, data in results if data.other_content or data.action == "replaced"}
         choice = ContentChoice(play)
         places = collections.defaultdict(list)
         for host, data in results:

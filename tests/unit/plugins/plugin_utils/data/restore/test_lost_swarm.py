@@ -181,9 +181,9 @@ SURVIVED = {"action": "kept", "kept_because": "survived"}
         (SURVIVED, True),
         ({"action": "restored"}, True),
         ({"action": "replaced"}, False),
-        ({"action": "kept", "kept_because": "restored"}, False),
+        ({"action": "kept", "kept_because": "restored"}, True),
     ],
-    ids=["all survivors", "a blank host", "the printed command", "its rerun"],
+    ids=["all survivors", "a blank host", "the printed command", "a rerun"],
 )
 def test_a_name_that_answers_the_question_of_another_host_does_not_fail_for_a_survivor(other, fails):
     outcome = kept_outcome({"w1": SURVIVED, "w2": other}, take=["volume/logs"])
@@ -200,6 +200,12 @@ def test_the_verdict_has_a_command_for_each_reason_to_keep_data():
         "restore_data -e restore_data=volume/logs -e swarm_recovery_point=2" in line for line in (survived, chosen)
     )
     assert not outcome.problems and not outcome.closing_warnings
+
+
+def test_the_advice_names_the_other_hosts_whose_data_its_command_replaces():
+    (alone,) = kept_outcome({"w1": SURVIVED, "w2": SURVIVED}).kept
+    (mixed,) = kept_outcome({"w1": SURVIVED, "w2": {"action": "restored"}}).kept
+    assert "also replaces" not in alone and "also replaces the data of that name on w2" in mixed
 
 
 def test_differing_files_are_a_warning_and_in_the_verdict_but_identical_ones_are_neither():

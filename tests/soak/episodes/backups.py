@@ -121,7 +121,10 @@ def ordinary_days(session: Session) -> None:
 def default_selection(session: Session) -> None:
     """The operator selects `all`, and does not think of bind mounts. A dump that is then left out must fail the run."""
     dumped = (each for each in session.world.services.values() if each.has_dump and BACKUP not in each.labels)
-    undumped = [each.name for each in dumped if all(mount.kind == Kind.BIND for mount in each.data)]
+    undumped = []
+    for service in dumped:
+        if any(mount.kind == Kind.BIND and mount.target == "/data" for mount in service.data):  # the dump is of /data
+            undumped.append(service.name)
     run = session.operate(Request("backup_data", {"swarm_data_bind_mounts": None}, must_succeed=not undumped))
     session.report(promises.no_false_alarm(run, undumped) if undumped else ())
     session.require(run.status != 0 or not undumped, "a missing dump fails the backup")

@@ -24,7 +24,7 @@ def replace_host(lab):
 
 def offered(run, choice="set the content aside"):
     """The variables of the printed command for a choice, by default the one that takes the backup."""
-    command = re.findall(rf"{choice}(?:, run)?: (.*?)(?:\\n|$)", run.stdout, re.MULTILINE)[-1]
+    command = re.findall(rf"{choice}, run: (.*?)(?:\\n|$)", run.stdout, re.MULTILINE)[-1]
     return re.findall(r"-e (\S+)", command)
 
 
@@ -107,7 +107,8 @@ def test_half_a_copied_volume_gets_the_question_and_a_reattached_one_is_in_the_v
 
         assert markers.identities(markers.tasks(lab, 2)) == {**markers.identities(tasks), "attached.1": "newer"}
         assert "Kept instead of restored, because it has survived: volume attached on m1." in second.stdout
-        site.run("restore_data", *offered(second, "outdated, take the backup"), "restore_data_confirmed=true")
+        command = max(re.findall("outdated, take the backup: (.*)", second.stdout), key=len)  # -vvvv folds its copies
+        site.run("restore_data", *re.findall(r"-e ([\w=/,]+)", command), "restore_data_confirmed=true")
         assert markers.identities(markers.tasks(lab, 2)) == markers.identities(tasks)
 
 

@@ -108,7 +108,7 @@ def test_half_a_copied_volume_gets_the_question_and_a_reattached_one_is_in_the_v
         assert markers.identities(markers.tasks(lab, 2)) == {**markers.identities(tasks), "attached.1": "newer"}
         assert "Kept instead of restored, because it has survived: volume attached on m1." in second.stdout
         command = max(re.findall("outdated, take the backup: (.*)", second.stdout), key=len)  # -vvvv folds its copies
-        site.run("restore_data", *re.findall(r"-e ([\w=/,]+)", command), "restore_data_confirmed=true")
+        site.run("restore_data", *re.findall(r"-e ([\w=/.-]+)", command), "restore_data_confirmed=true")
         assert markers.identities(markers.tasks(lab, 2)) == markers.identities(tasks)
 
 

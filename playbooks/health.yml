@@ -5,7 +5,15 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Run the role
-      ansible.builtin.import_role:
-        name: quorate.swarm.health
-        rolespec_validate: false # the role validates its options itself, and accepts empty survey answers
+    - name: Run the role, and print its verdict
+      vars:
+        __swarm_verdict_follows: true
+      block:
+        - name: Run the role
+          ansible.builtin.import_role:
+            name: quorate.swarm.health
+            rolespec_validate: false # the role validates its options itself, and accepts empty survey answers
+      always:
+        - name: Print the verdict
+          quorate.swarm.swarm_verdict:
+          run_once: true

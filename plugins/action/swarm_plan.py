@@ -17,11 +17,13 @@ from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import missing_confirmation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation, planners
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.confirming_command import (
     repeated_command,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.default_output import VERDICT_FOLLOWS, DefaultOutput
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import (
     DIGEST,
     SUMMARY_IS_ACTIVE,
@@ -29,7 +31,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import
     digest_of,
     names_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import CONFIRMATION_REQUIRED, present
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import (
+    CONFIRMATION_REQUIRED,
+    present,
+    printable,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import (
     NO_ANSWER,
     MissingInput,
@@ -87,7 +93,7 @@ class ActionModule(ActionBase):
         try:
             check_extra_vars(settings)
         except AnsibleLookupError as error:
-            return {**result, "failed": True, "msg": str(error)}
+            return self._print(Digest(), {**result, "failed": True, "msg": str(error)}, task_vars)
         settings.warn_of_old_names()
         if args["seen"]:
             settings.warn("The option seen of swarm_plan is deprecated. Each phase declares the results that it reads.")
@@ -100,38 +106,37 @@ class ActionModule(ActionBase):
             if phase.scope is Scope.PLAY and ONLY_HOSTS not in task_vars:
                 advice = attendance.check_managers(settings, play.hosts)
             play.command = "" if commands.is_job else repeated_command(context.CLIARGS, commands.access_options())
-            if SUMMARY_IS_ACTIVE.is_set():
-                names = names_of(play)
-                result[DIGEST] = encode(names)  # a refusal names nodes too
+            names = names_of(play)
             with commands.for_ad_hoc_commands():
                 plan = phase.decide(play)
         except SwarmError as error:
             refusal = {**failure(error), "msg": f"{error}\n{advice}".rstrip()}
-            return {**result, **commands.complete_result(refusal)}
+            return self._print(names, {**result, **commands.complete_result(refusal)}, task_vars)
         if play.settings and play.settings.borrowed:
             result[BORROWED] = {"run": settings.run, "hosts": play.settings.borrowed}
         if plan.failures and advice:
             plan.failures = [*plan.failures, advice]
-        shown = present(operation, plan, play, no_log=bool(self._task.no_log))
-        confirmation = (
-            _confirmation(operation, plan.pinned, commands) if shown.result.get(CONFIRMATION_REQUIRED) else None
-        )
-        if SUMMARY_IS_ACTIVE.is_set():
-            digest = digest_of(plan, names, shown.heading, commands.complete, is_verbose=play.is_verbose)
-            if any(role not in (operation, SHARED_ROLE) for role in settings.roles):
-                digest.mark_as_intermediate()
-            digest.next_step = confirmation or digest.next_step
-            result[DIGEST] = encode(digest)
-        else:
-            self._print([commands.complete(line) for line in shown.lines], confirmation)
-        return {**result, **commands.complete_result(shown.result)}
+        shown = present(operation, plan, play)
+        digest = digest_of(plan, names, shown.heading, commands.complete, is_verbose=play.is_verbose)
+        if any(role not in (operation, SHARED_ROLE) for role in settings.roles):
+            is_confirmed = not play.check and not missing_confirmation(settings)
+            digest.mark_as_intermediate(is_quiet=is_confirmed and not play.is_verbose)
+        if shown.result.get(CONFIRMATION_REQUIRED):
+            digest.awaits_confirmation = True
+            digest.next_step = _confirmation(operation, plan.pinned, commands)
+        return self._print(digest, {**result, **commands.complete_result(shown.result)}, task_vars)
 
-    def _print(self, lines: t.Sequence[str], confirmation: NextStep | None) -> None:
-        for line in lines:
-            self._display.display(line)
-        if lines and confirmation:
-            self._display.display("Nothing was changed. Ansible shows this stop as a failed task, but it is no error.")
-            self._display.display(str(confirmation))
+    def _print(self, digest: Digest, result: Json, task_vars: t.Mapping[str, t.Any]) -> Json:
+        """Print a digest, or pass it on to the summary callback. Return the result of the task."""
+        if SUMMARY_IS_ACTIVE.is_set():
+            return {**result, DIGEST: encode(digest)}
+        if self._task.no_log:
+            return result
+        is_handled = self._task.ignore_errors or ansible_internals.has_rescue(self._task)
+        if result.get("failed") and not digest.awaits_confirmation and not is_handled:
+            digest.errors = [printable(line) for line in result["msg"].splitlines()]
+        DefaultOutput(self._display).show(digest, verdict_follows=VERDICT_FOLLOWS in task_vars)
+        return result
 
     def _play(self, args: Json, phase: PlannerPhase, settings: Settings, attendance: Attendance) -> Play:
         operation = args["operation"]

@@ -54,7 +54,6 @@ import time
 import typing as t
 from pathlib import Path
 
-from ansible import constants as C
 from ansible import context
 from ansible.plugins.callback import CallbackBase
 
@@ -63,18 +62,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display 
     CONFIRMATION_REQUIRED,
     printable,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.screen import Tone
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.screen import COLORS, Tone
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.summary import Progress, RunningTask
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import message_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 
 _COLLECTION = Path(__file__).resolve().parents[2]
-_COLORS = {Tone.GOOD: C.COLOR_OK, Tone.NOTICE: C.COLOR_WARN, Tone.ERROR: C.COLOR_ERROR}
 #: Actions that do no work on a host, or print by themselves.
 _SILENT = frozenset(
     "assert debug fail include_role include_tasks include_vars meta pause set_fact set_stats swarm_plan "
-    "swarm_entry validate_argument_spec".split()
+    "swarm_entry swarm_verdict validate_argument_spec".split()
 )
 _HIDDEN = "the output is hidden by no_log"
 _TICK = 0.5
@@ -95,11 +93,13 @@ class _Result(t.NamedTuple):
 
     @property
     def target(self) -> str:
-        """The host on which the task ran."""
+        """The host on which the task ran. A task of ours that another host runs for it goes by its own host."""
         delegate = str(self.task.delegate_to or "")
         if delegate in ("", self.host) or "{{" in delegate:
             return self.host
-        return delegate if self.task.run_once else f"{self.host} -> {delegate}"
+        if self.task.run_once:
+            return delegate
+        return self.host if _is_ours(self.task) else f"{self.host} -> {delegate}"
 
     @property
     def is_hidden(self) -> bool:
@@ -139,7 +139,10 @@ class CallbackModule(CallbackBase):
         atexit.register(self._print_result)  # after Ctrl-C, Ansible sends no further event
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
-        self._progress = Progress(self._write, time.monotonic, self.get_option("wait_notice"), self.get_option("width"))
+        wait_notice = self.get_option("wait_notice")
+        width = self.get_option("width")
+        is_verbose = self._display.verbosity > 0
+        self._progress = Progress(self._write, time.monotonic, wait_notice, width, is_verbose=is_verbose)
         self._finished = threading.Event()
         threading.Thread(target=self._watch, args=(self._finished,), daemon=True).start()
 
@@ -227,7 +230,7 @@ class CallbackModule(CallbackBase):
             sys.stdout.flush()  # Ansible does not, so a pipe or a log file would get the line after the wait
 
     def _write(self, line: str, tone: Tone) -> None:
-        self._display.display(line, color=_COLORS.get(tone))
+        self._display.display(line, color=COLORS.get(tone))
 
     def _step(self, task: t.Any) -> RunningTask:
         if ansible_internals.task_id(task) not in self._progress.steps:

@@ -51,6 +51,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import Presentation, present
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import is_wanted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -196,7 +198,8 @@ class Run:
 
     Attributes:
         failures: What each host has failed with.
-        lines: What the plans have said.
+        lines: What the plans have said, with all details.
+        output: What they have printed, without -v.
     """
 
     def __init__(
@@ -216,6 +219,7 @@ class Run:
         self.known: dict[str, Json] = {host: {} for host in self.hosts}
         self.failures: dict[str, str] = {}
         self.lines: list[str] = []
+        self.output: list[str] = []
         self.answers: Json = {}
         self._lost: set[str] = set()  # as unreachable, which no rescue section undoes
         self._role(role, "main", {})
@@ -537,13 +541,23 @@ class Run:
     def _plan(self, options: Json, variables: Json) -> Json:
         """The real action plugin."""
         plugin = swarm_plan.ActionModule.__new__(swarm_plan.ActionModule)
-        plugin._task = SimpleNamespace(args=options, run_once=True, no_log=False, check_mode=self.check)
+        keywords = {"run_once": True, "no_log": False, "ignore_errors": False, "_parent": None}
+        plugin._task = SimpleNamespace(args=options, check_mode=self.check, **keywords)
         plugin._templar = SimpleNamespace(template=lambda value: value)
-        plugin._display = SimpleNamespace(display=self.lines.append, verbosity=0)
+        plugin._display = SimpleNamespace(display=lambda line, color=None: self.output.append(line), verbosity=0)
         plugin._loader = None
-        answer: Json = plugin.run(task_vars=variables)
+        with mock.patch.object(swarm_plan, "present", self._present):
+            answer: Json = plugin.run(task_vars=variables)
         self.answers.update(answer.get("ansible_stats", {}).get("data", {}))
         return answer
+
+    def _present(self, operation: str, plan: Plan, play: Play) -> Presentation:
+        """Note the full lines of a plan."""
+        shown = present(operation, plan, play)
+        self.lines += [shown.heading] if shown.heading else []
+        self.lines += [f"  {line}" for line in (*plan.lines, *plan.closing_warnings)]
+        self.lines += [f"  {plan.intent}"] if plan.intent and play.check else []
+        return shown
 
     def _controller(self, name: str, options: Json, variables: Json, host: str) -> Json:
         """What Ansible does on the controller."""

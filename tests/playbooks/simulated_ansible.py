@@ -207,6 +207,7 @@ def play(run: Json) -> NoReturn:
     os.environ.update(run.get("environment", {}))
     constants.DEFAULT_STDOUT_CALLBACK = run.get("callback", "default")
     WORLD.folder = Path(run["world"])
+    shutil.rmtree(Path(constants.DEFAULT_LOCAL_TMP, "quorate-swarm-verdict"), ignore_errors=True)  # of a killed run
     for descriptor, file in ((0, os.devnull), (1, run["output"]), (2, run["output"])):
         os.dup2(os.open(file, os.O_RDWR | os.O_CREAT | os.O_APPEND), descriptor)
     status: Any = 1

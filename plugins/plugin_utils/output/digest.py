@@ -46,15 +46,32 @@ class Digest:
     problems: list[Part] = dataclasses.field(default_factory=list)
     closing_warnings: list[Part] = dataclasses.field(default_factory=list)  #: see Plan
     next_step: NextStep | None = None
+    #: The lines of the error with which the run fails. The summary callback takes them from the failed task instead.
+    errors: list[str] = dataclasses.field(default_factory=list)
+    awaits_confirmation: bool = False
     node_names: list[list[str]] = dataclasses.field(default_factory=list)  #: pairs of host name and inventory name
     services: list[str] = dataclasses.field(default_factory=list)  #: their names, which must not be taken for nodes
+    swarms: list[str] = dataclasses.field(default_factory=list)  #: the cluster IDs of the hosts
 
-    def mark_as_intermediate(self) -> None:
-        """Print everything at once: the operation is only a step of another one, which has the verdict."""
+    def texts(self) -> list[str]:
+        """Return all lines that are no row of a table."""
+        parts = (*self.parts, *self.problems, *self.closing_warnings)
+        return [*(part.text for part in parts), *self.verdict, *self.errors]
+
+    def mark_as_intermediate(self, *, is_quiet: bool) -> None:
+        """Print everything at once: the operation is only a step of another one, which has the verdict.
+
+        Args:
+            is_quiet: Whether to leave out its plan and its details. Its problems and its result remain.
+        """
+        if is_quiet:
+            self.parts = [part for part in self.parts if part.severity is not Severity.INFO]
+            self.verdict = [line for line in self.verdict if not line.startswith(" ")]
         self.parts += [Part(f"  {line}") for line in self.verdict]
         self.parts += [Part(f"  {problem.text}", severity=problem.severity) for problem in self.problems]
         self.verdict = []
         self.problems = []
+        self.errors = []
         self.next_step = None
 
 
@@ -70,8 +87,9 @@ def digest_of(plan: Plan, names: Digest, heading: str, complete: t.Callable[[str
     def finish(text: str) -> str:
         return complete(printable(text))
 
-    digest = Digest(node_names=list(names.node_names), services=names.services)
+    digest = Digest(node_names=list(names.node_names), services=names.services, swarms=names.swarms)
     digest.verdict = [finish(line) for line in plan.verdict]
+    digest.errors = [finish(line) for line in plan.failures] if plan.verdict else []
     digest.closing_warnings = [Part(finish(line), severity=Severity.WARNING) for line in plan.closing_warnings]
     if step := plan.next_step:
         digest.next_step = NextStep(step.purpose, finish(step.command))
@@ -99,7 +117,7 @@ def digest_of(plan: Plan, names: Digest, heading: str, complete: t.Callable[[str
 
 
 def names_of(play: Play) -> Digest:
-    """A digest with only the names of the nodes and services that the hosts have reported."""
+    """A digest with only the names of the nodes, services and swarms that the hosts have reported."""
     infos = play.infos if play.has_result("info") else {}
     nodes = {node.id: node for info in infos.values() for node in info.nodes}
     hosts = hosts_of(infos, nodes.values())
@@ -110,4 +128,5 @@ def names_of(play: Play) -> Digest:
         if node.id in hosts or (node.state == "ready" and node.hostname not in newcomers):
             pairs.append([node.hostname, hosts.get(node.id, "")])
     services = {service.name for info in infos.values() for service in info.facts.services or ()}
-    return Digest(node_names=pairs, services=sorted(services))
+    swarms = {info.cluster_id for info in infos.values() if info.cluster_id}
+    return Digest(node_names=pairs, services=sorted(services), swarms=sorted(swarms))

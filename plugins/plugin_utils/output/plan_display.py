@@ -21,16 +21,15 @@ ALREADY_PRINTED = "already_printed"
 
 @dataclasses.dataclass(frozen=True)
 class Presentation:
-    """What the task of a plan prints and returns."""
+    """What the task of a plan returns, and how the plan is introduced."""
 
-    lines: list[str]
     result: Json
     heading: str = ""  #: the line above a plan; empty for a report
 
 
-def present(operation: str, plan: Plan, play: Play, no_log: bool = False) -> Presentation:
+def present(operation: str, plan: Plan, play: Play) -> Presentation:
     """Present a plan. The task fails if the plan has failures but no statistics, or still needs confirmation."""
-    lines = [f"  {printable(line)}" for line in (*plan.lines, *plan.closing_warnings)]
+    lines = [printable(line) for line in (*plan.lines, *plan.closing_warnings)]
     intent = printable(plan.intent)
     result = _result(operation, plan, play)
     heading = ""
@@ -38,7 +37,6 @@ def present(operation: str, plan: Plan, play: Play, no_log: bool = False) -> Pre
         result = _failure(result["failures"], lines)
     elif intent and play.check:
         heading = "Plan (check mode):"
-        lines.append(f"  {intent}")
     elif intent and play.needs_confirmation:
         verdict = " ".join(result["failures"]) or CHECKS_PASSED
         message = f"{verdict} Checked, and nothing changed. {intent} Set {operation}_confirmed to true to do it."
@@ -48,9 +46,7 @@ def present(operation: str, plan: Plan, play: Play, no_log: bool = False) -> Pre
         heading = f"Plan: {intent}"
     elif intent and lines:
         heading = "Plan:"
-    if heading:
-        lines.insert(0, heading)
-    return Presentation([] if no_log else lines, result, heading)
+    return Presentation(result, heading)
 
 
 def printable(text: str) -> str:

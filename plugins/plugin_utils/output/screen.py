@@ -9,7 +9,10 @@ import enum
 import itertools
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Part
+from ansible import constants as C
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, Part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.identifiers import Identifiers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.layout import table, wrap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.node_names import NodeNames
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
@@ -28,24 +31,37 @@ class Tone(enum.Enum):
     ERROR = enum.auto()
 
 
+COLORS = {Tone.GOOD: C.COLOR_OK, Tone.NOTICE: C.COLOR_WARN, Tone.ERROR: C.COLOR_ERROR}
 _TONES = {Severity.INFO: Tone.PLAIN, Severity.WARNING: Tone.NOTICE, Severity.ERROR: Tone.ERROR}
 
 
 class Screen:
     """A width of 0 leaves every message on one line."""
 
-    def __init__(self, write: t.Callable[[str, Tone], None], width: int) -> None:
+    def __init__(self, write: t.Callable[[str, Tone], None], width: int, *, is_verbose: bool = False) -> None:
         self._write = write
         self._width = width
+        self._is_verbose = is_verbose
+        self._identifiers = Identifiers()
         self.names = NodeNames()
-        self.problems = 0  #: how many warnings and errors were printed
+        self.warnings = 0  #: how many were printed
+        self.errors = 0
+
+    def learn(self, digest: Digest) -> None:
+        """Note the nodes, services and swarms of a plan, before any of its lines is printed."""
+        self.names.learn(digest.node_names, digest.services)
+        self._identifiers.learn(digest.swarms, digest.texts())
 
     def say(self, text: str, tone: Tone = Tone.PLAIN, *, verbatim: bool = False) -> None:
         """Print text that may come from a host. Further lines are indented, so that they cannot pass for ours."""
         for number, raw in enumerate(text.splitlines()):
             line = ("    " if number else "") + printable(raw)
-            for screen_line in [line] if verbatim else wrap(self.names.in_text(line), self._width):
+            for screen_line in [line] if verbatim else wrap(self._for_reading(line), self._width):
                 self._write(screen_line, tone)
+
+    def show_problems(self, problems: t.Iterable[Part]) -> None:
+        """Print warnings, and then errors, which are thus nearest to the prompt."""
+        self.show(sorted(problems, key=lambda problem: problem.severity is Severity.ERROR))
 
     def show(self, parts: t.Iterable[Part]) -> None:
         for headings, group in itertools.groupby(parts, lambda part: part.headings):
@@ -53,7 +69,8 @@ class Screen:
                 self._show_table(headings, [self._cells(part) for part in group])
             else:
                 for part in group:
-                    self.problems += part.severity is not Severity.INFO
+                    self.warnings += part.severity is Severity.WARNING
+                    self.errors += part.severity is Severity.ERROR
                     self.say(part.text, _TONES[part.severity])
 
     def suggest(self, step: NextStep) -> None:
@@ -62,14 +79,17 @@ class Screen:
             text = f"To {step.purpose}:\n{step.command}"
         self.say(text, verbatim=True)
 
+    def _for_reading(self, text: str) -> str:
+        return self.names.in_text(text if self._is_verbose else self._identifiers.shorten(text))
+
     def _cells(self, row: Part) -> list[str]:
-        """A cell of one word is the name of an object, and that of a node only in the column NODE."""
+        """A cell of one word is the name of an object, and that of a node only in the columns HOST and NODE."""
         cells = []
         for heading, cell in zip(row.headings, row.cells):
-            if heading == "NODE":
+            if heading in ("HOST", "NODE"):
                 cells.append(self.names.of(cell))
             else:
-                cells.append(self.names.in_text(cell) if " " in cell else cell)
+                cells.append(self._for_reading(cell) if " " in cell else cell)
         return cells
 
     def _show_table(self, headings: t.Sequence[str], rows: t.Sequence[t.Sequence[str]]) -> None:

@@ -12,6 +12,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, Part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.past_tense import in_past_tense
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.screen import Screen, Tone
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity
@@ -65,9 +66,15 @@ class Progress:
     """The output of one playbook. Not thread-safe."""
 
     def __init__(
-        self, write: t.Callable[[str, Tone], None], clock: t.Callable[[], float], wait_notice: float, width: int = 0
+        self,
+        write: t.Callable[[str, Tone], None],
+        clock: t.Callable[[], float],
+        wait_notice: float,
+        width: int = 0,
+        *,
+        is_verbose: bool = False,
     ) -> None:
-        self._screen = Screen(write, width)
+        self._screen = Screen(write, width, is_verbose=is_verbose)
         self._clock = clock
         self._wait_notice = wait_notice
         self._began = clock()
@@ -114,7 +121,7 @@ class Progress:
 
     def show(self, digest: Digest) -> None:
         """Print a plan or a report, and keep its result for the end of the run."""
-        self._screen.names.learn(digest.node_names, digest.services)
+        self._screen.learn(digest)
         if digest.verdict and self._verdict:
             self.print_result()
         self._screen.show(digest.parts)
@@ -140,8 +147,7 @@ class Progress:
         self._problems += problems
 
     def _print_problems(self) -> None:
-        """Errors come last, nearest to the prompt."""
-        self._screen.show(sorted(self._problems, key=lambda problem: problem.severity is Severity.ERROR))
+        self._screen.show_problems(self._problems)
         self._problems = []
 
     def note_reported(self, lines: t.Iterable[str]) -> None:
@@ -178,14 +184,15 @@ class Progress:
             failure.handling is Handling.FATAL for step in self.steps.values() for failure in step.failures
         )
         is_waiting = failed and self._needs_confirmation and not has_errors
-        above = f" See {counted(self._screen.problems, 'problem')} above." if self._screen.problems else ""
+        warnings = f" See {counted(self._screen.warnings, 'warning')} above." if self._screen.warnings else ""
+        errors = f" See {counted(self._screen.errors, 'error')} above." if self._screen.errors else ""
         if is_waiting:
             unchanged = "" if self._has_changed else " Nothing was changed."
-            self._print_with_time(f"Stopped: the plan was not confirmed.{unchanged}{above}", Tone.NOTICE)
+            self._print_with_time(f"Stopped: the plan was not confirmed.{unchanged}{warnings}", Tone.NOTICE)
         elif failed:
-            self._print_with_time(f"Failed.{above}", Tone.ERROR)
+            self._print_with_time(f"Failed.{errors}", Tone.ERROR)
         else:
-            self._print_with_time(f"Finished{' in check mode' if check_mode else ''}.{above}", Tone.GOOD)
+            self._print_with_time(f"Finished{' in check mode' if check_mode else ''}.{errors or warnings}", Tone.GOOD)
         self.print_result()
         for step in self.steps.values():
             self._print_failures(step)
@@ -205,7 +212,8 @@ class Progress:
         self._has_changed |= step.changed
         matters = step.changed or not step.is_ours
         if step.hosts and matters and not step.is_silent and step.announced is None:
-            self._print_with_time(f"{step.name} ({_listed(step.hosts)})")
+            done = in_past_tense(step.name) if step.is_ours else step.name
+            self._print_with_time(f"{done} ({_listed(step.hosts)})")
 
     def _print_failures(self, step: RunningTask) -> None:
         for failure, hosts in step.failures.items():
@@ -222,7 +230,7 @@ class Progress:
 
     def _print_failure(self, failure: Failure, hosts: t.Collection[str]) -> None:
         tone = Tone.ERROR if failure.handling is Handling.FATAL else Tone.NOTICE
-        self._screen.problems += failure.handling is Handling.FATAL
+        self._screen.errors += failure.handling is Handling.FATAL
         self._causes.append(_normalized(failure.message.partition("\n")[0]))
         names = ", ".join(sorted(set(hosts)))
         if failure.is_unreachable and failure.handling is Handling.DEFERRED:  # usual in a recovery

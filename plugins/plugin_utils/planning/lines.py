@@ -30,6 +30,7 @@ __all__ = [
     "failed",
     "prefixed",
     "severity_of",
+    "to_do",
     "warning",
     "with_brief",
     "with_severity",
@@ -64,6 +65,11 @@ def detail(text: str) -> str:
 def condensed(lines: t.Sequence[str], *brief: str | Row) -> list[str]:
     """Give several lines one brief form. Without lines, nothing is printed."""
     return [with_brief(lines[0], *brief), *map(detail, lines[1:])] if lines else []
+
+
+def to_do(text: str) -> str:
+    """Return a line for Plan.closing_warnings, which says in the imperative what the operator must still do."""
+    return with_severity(f"To do: {text}", Severity.WARNING)
 
 
 def brief_of(line: str) -> t.Sequence[str | Row]:

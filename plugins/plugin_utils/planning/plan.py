@@ -270,10 +270,11 @@ class Plan:
     #: Published to workflows as quorate_OPERATION. Ansible drops the statistics of a failed task, so a plan with
     #: statistics never fails itself: the role's next task fails on the failures in its result.
     stats: t.Any = None
-    verdict: list[str] = dataclasses.field(default_factory=list)  #: the result, with which the summary callback ends
+    #: The result, with which the run ends. As a step of another operation, it prints only the lines that are not indented.
+    verdict: list[str] = dataclasses.field(default_factory=list)
     #: What the operator must still do. These follow the verdict of the whole run, also if this is only one of its steps.
     closing_warnings: list[str] = dataclasses.field(default_factory=list)
-    next_step: NextStep | None = None  #: printed by the summary callback if the run succeeds
+    next_step: NextStep | None = None  #: printed last if the run succeeds
     decided_at: float = 0.0  #: set in the registered result, in seconds since 1970
 
     def result_fields(self) -> Json:

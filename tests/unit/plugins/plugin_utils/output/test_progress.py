@@ -45,7 +45,7 @@ def test_quick_steps_show_if_they_change_something_or_are_the_users():
     screen.start("Mine", hosts=["m1"], is_ours=False)
     screen.progress.finish(failed=False, check_mode=True)
     assert screen.lines == [
-        "[00:00] Join (a, b, c, d, e and 2 more)",
+        "[00:00] Joined (a, b, c, d, e and 2 more)",
         "[00:00] Mine (m1)",
         "[00:00] Finished in check mode.",
     ]
@@ -93,8 +93,8 @@ def test_a_run_ends_with_its_verdict_its_problems_and_the_next_command():
     screen.progress.finish(failed=False)
     assert screen.lines == [
         "  WARNING: old archive",
-        "[00:00] Clean up (m1)",
-        "[00:00] Finished. See 1 problem above.",
+        "[00:00] Cleaned up (m1)",
+        "[00:00] Finished. See 1 warning above.",
         "restored",
         "WARNING: w1 is off",
         "To see: ls",

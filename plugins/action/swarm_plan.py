@@ -133,8 +133,8 @@ class ActionModule(ActionBase):
         if self._task.no_log:
             return result
         is_handled = self._task.ignore_errors or ansible_internals.has_rescue(self._task)
-        if result.get("failed") and not digest.awaits_confirmation and not is_handled:
-            digest.errors = [printable(line) for line in result["msg"].splitlines()]
+        if result.get("failed") and not digest.awaits_confirmation:
+            digest.errors = [] if is_handled else [printable(line) for line in result["msg"].splitlines()]
         DefaultOutput(self._display).show(digest, verdict_follows=VERDICT_FOLLOWS in task_vars)
         return result
 

@@ -89,7 +89,6 @@ def digest_of(plan: Plan, names: Digest, heading: str, complete: t.Callable[[str
 
     digest = Digest(node_names=list(names.node_names), services=names.services, swarms=names.swarms)
     digest.verdict = [finish(line) for line in plan.verdict]
-    digest.errors = [finish(line) for line in plan.failures] if plan.verdict else []
     digest.closing_warnings = [Part(finish(line), severity=Severity.WARNING) for line in plan.closing_warnings]
     if step := plan.next_step:
         digest.next_step = NextStep(step.purpose, finish(step.command))
@@ -97,7 +96,9 @@ def digest_of(plan: Plan, names: Digest, heading: str, complete: t.Callable[[str
         digest.parts.append(Part(finish(heading)))
     if plan.intent and heading and printable(plan.intent) not in heading:
         digest.parts.append(Part(f"  {finish(plan.intent)}"))
-    is_report = not plan.intent and (plan.stats is not None or bool(plan.failures))
+    is_report = not plan.intent and (plan.stats is not None or bool(plan.failures or plan.verdict))
+    if is_report:
+        digest.errors = [finish(line) for line in plan.failures]
     for line in with_staying_tasks_counted(plan.lines):
         if isinstance(line, Line):
             digest.node_names += [list(pair) for pair in line.node_names if all(pair)]

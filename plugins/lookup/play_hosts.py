@@ -54,10 +54,10 @@ import importlib
 import typing as t
 
 from ansible import context
-from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import LookupFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.play_hosts import HostChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import check_extra_vars
 
@@ -84,7 +84,7 @@ class LookupModule(LookupBase):
             if self.get_option("named_by"):
                 return [choice.named_by(self.get_option("named_by"), self.get_option("default"))]
             return [choice.members(workers=self.get_option("workers"))]
-        except AnsibleLookupError:
+        except LookupFailed:
             if any(context.CLIARGS.get(option) for option in _INSPECTIONS):
                 return ["!all"]
             raise

@@ -8,10 +8,10 @@ from __future__ import annotations
 import importlib
 import typing as t
 
-from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import FilterFailed
 
 _PLUGINS = "ansible_collections.quorate.swarm.plugins"
 
@@ -36,9 +36,9 @@ def in_templates(name: str, module: str, *, takes_text: bool = False, replacemen
         try:
             answer = function(int(given) if isinstance(given, str) and not takes_text else given, *arguments, **options)
         except errors.SwarmError as error:
-            raise AnsibleFilterError(f"quorate.swarm.{name}: {error}") from error
+            raise FilterFailed(f"quorate.swarm.{name}: {error}") from error
         except (AttributeError, KeyError, TypeError, ValueError) as error:
-            raise AnsibleFilterError(f"quorate.swarm.{name}: invalid input ({error!r})") from error
+            raise FilterFailed(f"quorate.swarm.{name}: invalid input ({error!r})") from error
         return ansible_internals.untrusted(answer)
 
     return plugin

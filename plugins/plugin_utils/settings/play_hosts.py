@@ -10,7 +10,6 @@ import functools
 import re
 import typing as t
 
-from ansible.errors import AnsibleLookupError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
@@ -19,6 +18,7 @@ from ansible.vars.manager import VariableManager
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.host_patterns import inventory_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import LookupFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _MANAGERS = "swarm_managers_group"
@@ -28,7 +28,7 @@ _NAMES_SHOWN = 20
 
 @dataclasses.dataclass
 class HostChoice:
-    """Builds a host pattern before the play starts. Raises AnsibleLookupError instead of one that matches nothing."""
+    """Builds a host pattern before the play starts. Raises LookupFailed instead of one that matches nothing."""
 
     settings: Settings
     loader: DataLoader
@@ -38,7 +38,7 @@ class HostChoice:
         pattern = self._group(_MANAGERS, self._groups["all"])
         managers = self._matching(pattern)
         if not managers:
-            raise AnsibleLookupError(
+            raise LookupFailed(
                 f"No hosts matched: the managers' group '{pattern}' is missing or empty. {self._describe_groups()} "
                 f"Put the managers in that group, or name theirs with -e {_MANAGERS}=GROUP. "
                 "For a one-node swarm without an inventory, use -i HOST, (with the comma)."
@@ -58,7 +58,7 @@ class HostChoice:
         pattern = _as_pattern(self.settings.get(variable) or default or self.settings.single_host)
         if not self._matching(pattern):
             cause = f"{variable} is '{pattern}', which matches no host" if pattern else f"{variable} is not set"
-            raise AnsibleLookupError(
+            raise LookupFailed(
                 f"No hosts matched: {cause}. {self._describe_groups()} Hosts found: {_listed(self._groups['all'])}. "
                 f"Set -e {variable}=HOST."
             )
@@ -84,7 +84,7 @@ class HostChoice:
         if limit:
             self._matcher.subset(limit)
             if not self._matcher.get_hosts(pattern):
-                raise AnsibleLookupError(
+                raise LookupFailed(
                     f"No hosts matched: --limit '{limit}' excludes all hosts of this playbook "
                     f"({_listed(self._matching(pattern))}). {self._describe_groups()} Change or remove --limit."
                 )
@@ -114,7 +114,7 @@ class HostChoice:
             if settings.is_given(variable):
                 named.add(_as_pattern(settings.get(variable)))
         if len(named) > 1:
-            raise AnsibleLookupError(
+            raise LookupFailed(
                 f"The inventory sets {variable} to several groups: {_listed(sorted(named))}. "
                 f"Choose one with -e {variable}=GROUP."
             )

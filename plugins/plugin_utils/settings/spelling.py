@@ -12,11 +12,11 @@ import shlex
 import typing as t
 
 from ansible import context
-from ansible.errors import AnsibleLookupError
 from ansible.module_utils.common.validation import check_type_dict
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import LookupFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.near_miss import is_near_miss
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
@@ -33,10 +33,10 @@ _HOST_OF_PLAYBOOK = ("copy_archive", "schedule", "verify_backup")
 
 
 def check_extra_vars(settings: Settings) -> None:
-    """Raise AnsibleLookupError if a variable given with -e is misspelt, was cut off at a space, or loses entries."""
+    """Raise LookupFailed if a variable given with -e is misspelt, was cut off at a space, or loses entries."""
     if "_raw_params" in settings.extra_vars:
         # The words are not shown: they may be an unlock key or a password.
-        raise AnsibleLookupError(
+        raise LookupFailed(
             "An -e argument contains words that belong to no variable, because Ansible ends a value at the first space. "
             "Quote the value inside the argument: -e \"NAME='first, second'\"."
         )
@@ -44,7 +44,7 @@ def check_extra_vars(settings: Settings) -> None:
     if "swarm_data_points" in settings.extra_vars:
         problems += _replaced_points(context.CLIARGS.get("extra_vars") or ())
     if problems:
-        raise AnsibleLookupError(" ".join(problems))
+        raise LookupFailed(" ".join(problems))
 
 
 def _replaced_points(arguments: t.Iterable[str]) -> list[str]:

@@ -29,6 +29,8 @@ _PROGRAMS = {
     "containerd": "install the package containerd or containerd.io",
     **dict.fromkeys(("ip", "ionice", "mount", "sed", "timeout", "unshare"), "run quorate.swarm.prepare"),
 }
+#: Where the packages of apt and dnf have their shared libraries.
+_LIBRARIES = ("usr/lib/*-linux-gnu*", "lib/*-linux-gnu*", "usr/lib64", "lib64")
 #: Where the engine sees its folder. The real path may be hidden, or too long for the sockets in it (104 bytes).
 _FOLDER_INSIDE = Path("/run/drill")
 
@@ -46,7 +48,7 @@ rm -rf "$folder"
 
 #: Arguments: the folder, the host name, the addresses. Process 1 of its namespace: kill -1 spares it and nothing else, and
 #: when it ends, all others are killed. Each line of standard input starts the engine, anew if it runs. The folder is
-#: mounted at $HOME.
+#: mounted at $HOME. Only the engine gets $ENGINE_LIBRARIES, which need not suit the host's other programs.
 _INSIDE = r"""
 set -eu
 cd "$1"
@@ -104,7 +106,8 @@ while read -r dummy; do
     starts=$((starts + 1))
     rm -f "$folder/docker.pid" "$folder/docker.sock"
     {
-        dockerd --config-file "$folder/daemon.json" --data-root "$folder/data" --exec-root "$folder/exec$starts" \
+        LD_LIBRARY_PATH=$ENGINE_LIBRARIES \
+            dockerd --config-file "$folder/daemon.json" --data-root "$folder/data" --exec-root "$folder/exec$starts" \
             --pidfile "$folder/docker.pid" --host "unix://$folder/docker.sock" --storage-driver vfs --log-level warn \
             --bridge none --iptables=false --ip6tables=false \
             --add-runtime none=/bin/false --default-runtime none </dev/null || :
@@ -122,7 +125,7 @@ class PrivateEngine:
         addresses: The IP addresses in the engine's network namespace.
         hostname: The host name in its namespace.
         limit: Seconds after which it ends, whatever happens.
-        root: A folder with `usr/bin` and `usr/sbin`, whose programs are used before those of the host.
+        root: A folder with `usr/bin` and `usr/sbin`, whose programs and libraries are used before those of the host.
 
     Attributes:
         state: Where its swarm state belongs. It does not exist yet.
@@ -136,10 +139,12 @@ class PrivateEngine:
         self._prefixes = [f"{address}/{128 if ':' in address else 32}" for address in sorted(set(addresses))]
         self._hostname = hostname
         self._limit = limit
+        libraries = [path.relative_to(root) for pattern in _LIBRARIES for path in root.glob(pattern)] if root else []
         if root and folder in root.parents:
             root = _FOLDER_INSIDE / root.relative_to(folder)
         own = [str(root / place) for place in ("usr/sbin", "usr/bin")] if root else []
         self._path = os.pathsep.join((*own, _PATH))
+        self._libraries = os.pathsep.join(str(root / place) for place in libraries) if root else ""
         self._process: subprocess.Popen[bytes] | None = None
         self.state = folder / "data" / "swarm"
         # The descriptor gives the socket a short path on this side too.
@@ -159,7 +164,12 @@ class PrivateEngine:
                 stdout=log,
                 stderr=log,
                 cwd="/",
-                env={"PATH": self._path, "HOME": str(_FOLDER_INSIDE), "LC_ALL": "C"},
+                env={
+                    "PATH": self._path,
+                    "HOME": str(_FOLDER_INSIDE),
+                    "LC_ALL": "C",
+                    "ENGINE_LIBRARIES": self._libraries,
+                },
                 start_new_session=True,  # a closed connection does not end it before it has cleaned up
             )
         return self
@@ -178,7 +188,9 @@ class PrivateEngine:
         shutil.rmtree(self._folder, ignore_errors=True)
         if self._folder.exists():
             raise DaemonFailed(
-                "remove the drill's directory", f"{self._folder} still exists", "Remove it manually: it contains keys"
+                "remove the directory of the test restore",
+                f"{self._folder} still exists",
+                "Remove it manually: it contains keys",
             )
 
     def start(self) -> None:

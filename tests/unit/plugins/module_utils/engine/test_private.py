@@ -102,6 +102,16 @@ def test_programs_of_another_engine_come_first(path: str, folder: Path, tmp_path
         eventually((folder / "other").exists)
 
 
+@pytest.mark.parametrize("place", ["usr/lib/x86_64-linux-gnu", "usr/lib64"])
+def test_unpacked_libraries_are_named_as_the_engine_sees_them(path: str, folder: Path, tmp_path: Path, place) -> None:
+    (folder / "packages" / place).mkdir(parents=True)
+    script = f'#!/bin/sh\necho "$ENGINE_LIBRARIES,$LD_LIBRARY_PATH" >{tmp_path}/seen\n'
+    (tmp_path / "bin/unshare").write_text(script)
+    with module.PrivateEngine(folder, addresses=[], hostname="m1", limit=60, root=folder / "packages"):
+        eventually((folder / "ended").exists)
+    assert (tmp_path / "seen").read_text() == f"/run/drill/packages/{place},\n"
+
+
 def test_it_is_gone_after_an_error(path: str, folder: Path) -> None:
     with pytest.raises(ZeroDivisionError), engine_in(folder) as private:
         private.start()

@@ -36,6 +36,8 @@ _DEFAULTS = {
     "log-driver": "If that driver needs an address or a token, put them into log-opts. ",
     "log-opts": "",
 }
+#: Since Engine 29.10, it is insecure by default only while insecure-registries is not set (moby#53868).
+_LOOPBACK = "127.0.0.0/8"
 _BUILT_IN = {"default-runtime": "runc", "log-driver": "json-file"}
 
 
@@ -182,7 +184,7 @@ def _network(name: str, options: t.Sequence[str]) -> _EngineDifference:
 def _volume(name: str, driver: str) -> _EngineDifference:
     return _EngineDifference(
         f"the definition of volume {name} is missing, so a task would get an empty local volume",
-        f"Define it there with docker volume create, the driver {driver} and its former options",
+        f"Create the volume there, with the driver {driver} and its former options",
         lambda use: name in use.volumes,
     )
 
@@ -242,9 +244,12 @@ def _entries(name: str, old: t.Mapping[str, t.Any], new: t.Mapping[str, t.Any]) 
     missing = [entry for entry in old.get(name, ()) if _key(entry) not in map(_key, present)]
     if not missing:
         return None
+    entries = [*present, *missing]
+    if name == "insecure-registries" and _LOOPBACK not in entries:
+        entries.append(_LOOPBACK)
     return _EngineDifference(
         f"the engine lacks {', '.join(missing)} in {name}",
-        _add(name, [*present, *missing]),
+        _add(name, entries),
         lambda use: any(_NEEDS_ENTRY[name](entry, use) for entry in missing),
     )
 

@@ -62,8 +62,9 @@ def test_the_advised_limit_is_one_that_the_new_host_can_grant():
 @pytest.mark.parametrize(
     ("name", "old", "new", "service", "line"),
     [
-        ("insecure-registries", ["10.1.0.0/16"], ["other"], "db", '["other", "10.1.0.0/16"]'),
-        ("insecure-registries", ["10.1.2.3:5000"], None, "db", '["10.1.2.3:5000"]'),
+        ("insecure-registries", ["10.1.0.0/16"], ["other"], "db", '["other", "10.1.0.0/16", "127.0.0.0/8"]'),
+        ("insecure-registries", ["10.1.2.3:5000"], None, "db", '["10.1.2.3:5000", "127.0.0.0/8"]'),
+        ("insecure-registries", ["10.1.2.3:5000"], ["127.0.0.0/8"], "db", '["127.0.0.0/8", "10.1.2.3:5000"]'),
         ("registry-mirrors", ["https://hub"], None, "proxy", '["https://hub"]'),
         ("node-generic-resources", ["GPU=a"], None, "db", '["GPU=a"]'),
         ("dns", ["10.1.0.2"], None, "proxy", '["10.1.0.2"]'),

@@ -25,14 +25,15 @@ class ActionModule(ActionBase):
         tasks = list(self._read(Path(args["tasks_file"]), set()))
         if any(_argument(task, "meta") in ("end_batch", "end_host", "end_play", "end_role") for task in tasks):
             cause = "it ends the play or role with meta, which would leave the node drained"
-            return {**result, **failure(Refused(f"use {args['tasks_file']}", cause, "Skip its tasks with when"))}
+            remedy = "Remove the meta task. To skip the tasks after it, put them into a block with a 'when' condition"
+            return {**result, **failure(Refused(f"use {args['tasks_file']}", cause, remedy))}
         known = set(_names(ansible_internals.play_handlers(self._task)))
         if any(_argument(task, "include_role", "import_role") for task in tasks) or any("{{" in name for name in known):
             return {**result, "notified": []}
         notified = {name for task in tasks for name in _as_list(task.get("notify")) if "{{" not in name}
         if notified - known:
             cause = f"it notifies handlers that this play does not have: {', '.join(sorted(notified - known))}"
-            remedy = "Put them in a file, and give it on the command line: -e maintain_handlers=handlers.yml"
+            remedy = "Put them in a file, and add -e maintain_handlers=FILE"
             return {**result, **failure(Refused(f"use {args['tasks_file']}", cause, remedy))}
         return {**result, "notified": sorted(notified)}
 

@@ -27,7 +27,11 @@ def maintain(site, tasks, *arguments):
 def test_a_missing_handler_is_refused_before_any_change(site):
     run = maintain(site, [{"block": [NOTIFY]}])
     assert run.status != 0 and site.world.changes == 0
-    assert "does not have: restart docker" in run.output and "maintain_handlers=" in run.output
+    assert "does not have: restart docker" in run.output
+    option = re.search(r"add -e (\w+=)FILE", run.output)[1] + "handlers.yml"
+    run = site.play("maintain", "maintain_tasks=patch.yml", "maintain_pause_after=1", "maintain_confirmed=true", option)
+    assert run.status == 0 and "handled on m2" in run.output, run.output
+    assert "To do: repeat this command to maintain m3, m1." in run.output
 
 
 def test_tasks_that_would_end_the_play_on_a_drained_node_are_refused(site):
@@ -39,7 +43,7 @@ def test_tasks_may_register_the_names_of_our_results(site):
     run = maintain(
         site, [{"debug": {"msg": "checked"}, "register": name} for name in ("health_result", "backup_result")]
     )
-    assert run.status == 0 and run.output.count("was maintained") == 3, run.output
+    assert run.status == 0 and "3 nodes were maintained: m2, m3, m1." in run.output, run.output
 
 
 def test_handlers_run_on_each_node_also_when_a_later_task_fails(site):

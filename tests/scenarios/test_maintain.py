@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Mapping
 from contextlib import suppress
@@ -67,7 +68,7 @@ def test_managers_reboot_first_and_every_node_keeps_its_availability(
         "w1": "active",
     }
     assert all(node["Status"]["State"] == "ready" for node in found.values())
-    print(run.told("Report the result for each node"))
+    assert "4 nodes were maintained: m2, m3, m1, w1." in run.stdout
     again = playbook(lab, "maintain", {**options, "maintain_confirmed": True})
     assert not again.has_changed
 
@@ -124,7 +125,7 @@ def test_an_engine_that_does_not_load_the_swarm_is_not_installed(old: Old) -> No
         host.run(BROKEN_ENGINE)
     before = nodes(old.lab.hosts["m1"])
     refused = old.maintain(maintain_engine_version="newest", check_rc=False)
-    assert "m3: Docker Engine 26.1.5+dfsg1 -> 28.9.0" in refused.stdout
+    assert "m3 Docker Engine 26.1.5+dfsg1 -> 28.9.0" in " ".join(refused.stdout.split())
     assert refused.rc != 0
     (failure,) = [line for line in refused.stdout.splitlines() if "failed the test restore on the new engine" in line][
         :1
@@ -147,7 +148,7 @@ def test_upgrades_the_engines(old: Old) -> None:
     lab.hosts["m2"].run("apt-mark hold docker.io")
     planned = old.maintain(**options, maintain_confirmed=False, check_rc=False)
     lines = planned.told("Decide which nodes are maintained, and in which order")
-    assert "m3: Docker Engine 26.1.5+dfsg1 -> 28.5.2" in lines
+    assert any(re.match(r"m3 +Docker Engine 26.1.5\+dfsg1 -> 28.5.2", line) for line in lines), lines
     assert any(line.startswith("FAILED: m2 is skipped: docker.io is on hold there") for line in lines)
     assert set(old.versions().values()) == {"26.1"}
     lab.hosts["m2"].run("apt-mark unhold docker.io")
@@ -171,11 +172,11 @@ def test_upgrades_the_engines(old: Old) -> None:
     with repeated(use, interval=0.5):
         old.maintain(**options, check_rc=False, env=killed)
         assert set(old.versions().values()) == {"26.1"}
-        told = old.maintain(**options).told("Report the result for each node")
+        upgraded = old.maintain(**options).stdout
     assert {config["ID"] for config in ask(lab.hosts["m1"], "GET", "/configs")}.issuperset(written)
     assert (min(tasks), len(written) > 20) == (2, True)
-    assert [line.split()[0] for line in told] == ["m2", "m3", "m1", "w1", "w2"], told
-    assert all("Docker Engine 26.1.5+dfsg1 -> 28.5.2" in line for line in told)
+    assert "5 nodes were maintained: m2, m3, m1, w1, w2." in upgraded
+    assert "m2, m3, m1, w1, w2: Docker Engine 26.1.5+dfsg1 -> 28.5.2" in upgraded
     assert old.versions() == dict.fromkeys(lab.hosts, "28.5")
     assert sum(numbers["changed"] for numbers in old.maintain(**options).recap.values()) == 0
 
@@ -187,7 +188,7 @@ def test_upgrades_the_engines(old: Old) -> None:
         "maintain_allow_outage": True,
     }
     told = old.maintain(**everything).told("Decide which nodes are maintained, and in which order")
-    assert [line for line in told if line.startswith("w2: 2 package(s), reboot; its last")]  # containerd and runc
+    assert [line for line in told if re.match("w2 +2 packages; reboot; .*s last time", line)]  # containerd and runc
     for host in lab.hosts.values():
         assert not host.run("ls /run/reboot-required", check=False).stdout
         assert "\nInst" not in host.run("apt-get --simulate upgrade").stdout
@@ -275,3 +276,30 @@ def test_a_node_stays_drained_until_its_data_disk_is_back(lab_factory, playbook)
         worker.run(f"{mount}; echo /srv/disk /mnt/data none bind >>/etc/fstab")
         playbook(lab, "maintain", variables)
         assert markers.identities(markers.tasks(lab, 1)) == before
+
+
+def test_the_printed_docker_commands_work(lab_factory, playbook, tasks):
+    with lab_factory(managers=1, workers=1) as lab:
+        manager = lab.hosts["m1"]
+        variables = {"maintain_tasks": str(tasks), "maintain_allow_outage": True}
+
+        def follow(words: str, **more: object) -> AnsibleRun:
+            """Run the command that a plan prints after these words, and then the playbook again."""
+            output = playbook(lab, "maintain", variables, check_rc=False).stdout
+            printed = re.search(rf"{words}.*? on a manager: (.*)", output)
+            assert printed, output
+            manager.run(printed[1])
+            again = playbook(lab, "maintain", {**variables, **more}, check_rc=False)
+            assert words not in again.stdout
+            return again
+
+        manager.docker("node", "update", "--availability", "pause", "m1")
+        create_service(manager, "web")
+        create_service(manager, "pinned", "--constraint", "node.role==worker")
+        manager.docker("node", "update", "--availability", "active", "m1")
+        manager.docker("node", "update", "--availability", "pause", "w1")
+        assert follow("w1 is paused").needs_confirmation
+        run = follow("To move web without an interruption", maintain_confirmed=True)
+        assert run.rc == 0 and "2 nodes were maintained: m1, w1." in run.stdout, run.stdout
+        assert ask(manager, "GET", "/services/web")["Spec"]["UpdateConfig"]["Order"] == "start-first"
+        assert "2 nodes will be drained" in follow("had the same work").stdout

@@ -167,8 +167,7 @@ def test_upgrades_that_are_killed_continue_and_lose_no_request(fleet: Fleet) -> 
         for number in range(KILLS):
             kill_during_the_next_upgrade(fleet, **options)
             print(f"kill {number + 1} after {time.monotonic() - began:.0f} s")  # any manager may be down or locked now
-        told = fleet.maintain(**options).told("Report the result for each node")
-    print("\n".join(told))
+        print(fleet.maintain(**options).stdout.rpartition("Print the verdict]")[2])
     assert fleet.versions() == {**dict.fromkeys(before, "28.5"), "w5": "26.1"}
     assert fleet.service() == before
     assert {config["ID"] for config in ask(fleet.lab.hosts["m1"], "GET", "/configs")}.issuperset(use.written)
@@ -225,5 +224,5 @@ def test_a_manager_that_does_not_come_back_stops_only_its_swarm(small_fleet: Fle
     hosts[lost].start()
     hosts[lost].run("touch /srv/repaired")
     done = fleet.maintain(maintain_tasks=str(tasks), maintain_pause_after=1)
-    assert done.told("Report the result for each node")[0].startswith(f"{lost} was maintained")
+    assert re.search(rf"(was|were) maintained: {lost}\b", done.stdout)
     assert fleet.service() == before

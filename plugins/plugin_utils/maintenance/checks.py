@@ -9,35 +9,70 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import managers_of, stop_reasons
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import defects_of_upgrade
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import writes_to_storage
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import SHORT_JOB, MaintenanceRecord
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import restore_in_progress
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import SwarmHealth
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import STORE_KEY
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX
 
 #: Health findings that the run itself fixes, by its backup or by the upgrade.
 _FIXED_BY_THE_RUN = ("backup_missing", "encrypted_networks_split")
+_LOW_TOLERANCE = "fault_tolerance_too_low"
+_ACCEPT_OUTAGE = "To accept that, add -e maintain_allow_outage=true"
 
 
 def health_problem(swarm: SwarmHealth, *, has_escrow: bool, allow_outage: bool) -> str:
     """Why no node of a swarm may be taken out of service."""
     if swarm.autolock and not has_escrow:
         return (
-            "autolock is on, and there is no escrow with the key that its managers need after a restart. Set swarm_escrow_file "
-            "or swarm_escrow_program, and run quorate.swarm.rotate_unlock_key with rotate_unlock_key_policy=never"
+            "autolock is on, and there is no escrow with the key that its managers need after a restart. Set "
+            f"swarm_escrow_file or swarm_escrow_program in the inventory, and store the key: {STORE_KEY}"
         )
     if swarm.host and any(MaintenanceRecord.of(node.labels) for node in swarm.nodes):
         return ""  # the node that an earlier run left in maintenance may be the cause of the findings
-    accepted = (*_FIXED_BY_THE_RUN, "fault_tolerance_too_low") if allow_outage else _FIXED_BY_THE_RUN
+    accepted = (*_FIXED_BY_THE_RUN, _LOW_TOLERANCE) if allow_outage else _FIXED_BY_THE_RUN
     errors = [finding for finding in swarm.findings if finding.severity == "error" and finding.id not in accepted]
-    sentences = [f"{finding.id} ({finding.object}): {finding.what}. {finding.remedy}." for finding in errors]
+    sentences = []
+    for finding in errors:
+        subject = finding.id if finding.object in ("", swarm.cluster_id) else f"{finding.id} ({finding.object})"
+        if finding.id == _LOW_TOLERANCE and _is_outage_unavoidable(swarm.nodes):
+            sentences.append(f"{subject}: {_outage_of_managers(swarm.nodes)}")  # health's option would not allow it
+        else:
+            sentences.append(f"{subject}: {finding.what}. {finding.remedy}.")
     if broken := [f"{finding.id}:{finding.object}" for finding in errors if finding.id == BELOW_REPLICAS]:
         sentences.append(f"If that is a known failure, add {','.join(broken)} to swarm_accepted_findings.")
     return " ".join(sentences)
+
+
+def quorum_problem(nodes: t.Sequence[Node], due: t.Iterable[Node], *, allow_outage: bool) -> str:
+    """Why swarm_maintenance would refuse one of the due managers, whichever findings the user has accepted."""
+    reasons = [reason for node in due for reason in stop_reasons(nodes, [node.id])]
+    if not reasons:
+        return ""
+    if _is_outage_unavoidable(nodes):
+        return "" if allow_outage else _outage_of_managers(nodes)
+    if any(MaintenanceRecord.of(node.labels) for node in nodes):
+        return ""  # the missing manager may be that node, which returns first
+    return f"{reasons[0].message}. Bring the unreachable managers back first."
+
+
+def _is_outage_unavoidable(nodes: t.Iterable[Node]) -> bool:
+    """Whether the swarm has so few managers that it needs them all."""
+    managers = managers_of(nodes)
+    return 0 < len(managers) <= 2 and all(manager.is_reachable for manager in managers)
+
+
+def _outage_of_managers(nodes: t.Iterable[Node]) -> str:
+    managers = counted(len(managers_of(nodes)), "manager")
+    return f"with only {managers}, the swarm cannot be managed while a manager is maintained. {_ACCEPT_OUTAGE}."
 
 
 def upgrade_problem(swarm: SwarmHealth, upgrades: t.Iterable[Upgrade], accepted: t.Container[str]) -> str:
@@ -54,10 +89,13 @@ def upgrade_problem(swarm: SwarmHealth, upgrades: t.Iterable[Upgrade], accepted:
     return " ".join(problems)
 
 
-def workload_problem(workloads: Workloads, nodes: t.Iterable[Node], *, allow_outage: bool) -> str:
+def workload_problem(workloads: Workloads, nodes: t.Sequence[Node], *, allow_outage: bool) -> str:
     """The effects on applications that the user has not allowed."""
     problems = []
     down = []
+    paused = []
+    if nodes and (restore := restore_in_progress("take a node out of service", workloads.services)):
+        problems.append(str(restore))
     for node in nodes:
         impact = impact_of(workloads, [node.id], Event.MAINTAIN)
         refusal = impact.refusal(f"maintain {node.hostname}", prefix=SITE_PREFIX)
@@ -65,9 +103,9 @@ def workload_problem(workloads: Workloads, nodes: t.Iterable[Node], *, allow_out
             problems.append(str(refusal))
         if node.availability == "pause" and impact.stranded:
             names = ", ".join(effect.service for effect in impact.stranded)
-            problems.append(
+            paused.append(
                 f"{node.hostname} is paused, so {names} would not start there again. "
-                f"Run docker node update --availability active {shlex.quote(node.id)} first."
+                f"Make it active first, on a manager: docker node update --availability active {shlex.quote(node.id)}"
             )
         down += [
             effect.where if effect.data else f"service {effect.service} can run only on {effect.node}"
@@ -75,10 +113,10 @@ def workload_problem(workloads: Workloads, nodes: t.Iterable[Node], *, allow_out
         ]
     if down and not allow_outage:
         problems.append(
-            f"{'; '.join(down)}. These tasks cannot move, and would be down while their node is maintained. Set "
-            "maintain_allow_outage=true to accept that; they then restart on the same node."
+            f"{'; '.join(down)}. These tasks cannot move, and would be down while their node is maintained. They "
+            f"then restart on the same node. {_ACCEPT_OUTAGE}."
         )
-    return " ".join(problems)
+    return " ".join([*problems, *paused[:1]])  # a command comes last
 
 
 def workload_advice(workloads: Workloads, nodes: t.Iterable[Node], *, allow_outage: bool) -> t.Iterator[str]:
@@ -90,9 +128,9 @@ def workload_advice(workloads: Workloads, nodes: t.Iterable[Node], *, allow_outa
     moving = [effect for effect in effects if effect.fate is Fate.MOVES and effect.is_outage and not effect.is_job]
     stateless = sorted({effect.service for effect in moving if effect.service_id not in with_volumes})
     if stateless:
-        command = "docker service update --update-order start-first SERVICE"
-        yield f"To move {', '.join(stateless)} without an interruption, run first: {command}"
+        command = f"echo {shlex.join(stateless)} | xargs -n1 docker service update --update-order start-first"
+        yield f"To move {', '.join(stateless)} without an interruption, first run this on a manager: {command}"
     if jobs and allow_outage:
         yield f"If {', '.join(jobs)} does not end within {SHORT_JOB} s, the drain or an engine restart will interrupt it"
     elif jobs:
-        yield f"To continue without waiting for {', '.join(jobs)}, set maintain_allow_outage=true"
+        yield f"To continue without waiting for {', '.join(jobs)}, add -e maintain_allow_outage=true"

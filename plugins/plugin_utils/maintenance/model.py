@@ -48,6 +48,7 @@ class MaintainPlan(Plan):
     #: Likewise the rounds that a host attends. A manager attends all of its swarm, to check the applications after each.
     attends: dict[str, dict[str, list[int]]] = dataclasses.field(default_factory=lambda: {turn: {} for turn in TURNS})
     nodes: dict[str, MaintenanceStep] = dataclasses.field(default_factory=dict)  #: by host
+    postponed: list[str] = dataclasses.field(default_factory=list)  #: the due hosts that wait for the next run
     managers: list[str] = dataclasses.field(default_factory=list)  #: the hosts that list the nodes at the end
     left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each skipped swarm or host
     swarms: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the hosts, by cluster ID

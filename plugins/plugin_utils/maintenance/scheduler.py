@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import shlex
+from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
@@ -40,12 +41,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.engine_changes
     after_upgrade,
     engine_warnings,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import (
     SILENT_STATES,
     HostInfo,
     describe_state,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Row, detail, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import shared_volumes, workloads_of
@@ -85,18 +87,26 @@ class SwarmScheduler:
             return
         self._plan.managers += self._managers
         postponed = _postpone(due, self._options.pause_after)
+        allow_outage = self._options.allow_outage
+        if problem := checks.quorum_problem(self._nodes, due["begun"], allow_outage=allow_outage):
+            self._skip_swarm(problem)
+            return
         workloads = self._workloads().after_release([node.id for node in due["begun"]])
         new_nodes = [node for turn in NEW_TURNS for node in due[turn]]
-        problem = checks.workload_problem(workloads, new_nodes, allow_outage=self._options.allow_outage)
+        problem = checks.quorum_problem(self._nodes, new_nodes, allow_outage=allow_outage)
+        problem = problem or checks.workload_problem(workloads, new_nodes, allow_outage=allow_outage)
         if problem:
             self._skip_swarm(problem)
             if not due["begun"]:
                 return
             due = {"begun": due["begun"]}
             postponed = []
-        for turn in due:
-            self._schedule_turn(turn, due, workloads)
-        self._summarize([node for nodes in due.values() for node in nodes], postponed, workloads)
+        effects = [line for turn in due for line in self._schedule_turn(turn, due, workloads)]
+        scheduled = [node for nodes in due.values() for node in nodes]
+        self._plan.postponed += [self._hosts[node.id] for node in postponed]
+        self._plan.lines += [self._order(scheduled, postponed), *effects]
+        self._plan.lines += checks.workload_advice(workloads, scheduled, allow_outage=allow_outage)
+        self._plan.lines += map(warning, self._engine_warnings(scheduled))
 
     def _inventory_position(self, node: Node) -> int:
         host = self._hosts.get(node.id)
@@ -131,7 +141,10 @@ class SwarmScheduler:
             host = self._hosts.get(node.id)
             upgrade = self._upgrades[node.id]
             if host is None:
-                self._plan.lines.append(f"{node.name} is skipped: it is not a host of this run")
+                reason = "is skipped: it is not a host of this run"
+                self._plan.lines.append(
+                    with_brief(f"{node.name} {reason}", f"{short_name(node, self._nodes)} {reason}")
+                )
                 continue
             if node not in self._in_maintenance and not describe_work(self._options_of(node)):
                 self._plan.lines.append(warning(f"{host} is skipped: its variables request no work"))
@@ -162,19 +175,22 @@ class SwarmScheduler:
         own_views = [infos[host] for host in self._hosts.values() if host in infos]
         return as_in_service(workloads_of(self._play, manager_view, own_views))
 
-    def _schedule_turn(self, turn: str, due: DueNodes, workloads: Workloads) -> None:
+    def _schedule_turn(self, turn: str, due: DueNodes, workloads: Workloads) -> list[str]:
+        """Add the nodes of one turn to the plan, and return the lines about them."""
+        lines = []
         still_out = [node for node in self._in_maintenance if turn == "begun" or node not in due["begun"]]
         size = workers_per_round(self._options.workers_at_a_time, self._nodes) if turn == "workers" else 1
         zones = {node.id: self._members[node.id].zone for node in due[turn]}
         for number, nodes in enumerate(split_into_rounds(due[turn], size, zones, workloads), 1):
-            self._plan.lines += impact_of(workloads, [node.id for node in nodes], Event.MAINTAIN).lines()
+            lines += impact_of(workloads, [node.id for node in nodes], Event.MAINTAIN).lines()
             for node in nodes:
                 host = self._hosts[node.id]
-                self._plan.lines += self._describe_node(node)
+                lines += map(detail, self._describe_node(node))
                 self._plan.turns[turn][host] = list(range(1, number + 1))
                 for attendee in (host, *self._managers):
                     self._plan.attends[turn][attendee] = list(range(1, number + 1))
                 self._plan.nodes[host] = self._node_step(node, number, [*still_out, *nodes], workloads)
+        return lines
 
     def _node_step(self, node: Node, round_number: int, together: list[Node], workloads: Workloads) -> MaintenanceStep:
         host = self._hosts[node.id]
@@ -211,13 +227,34 @@ class SwarmScheduler:
             details.append(f"its last maintenance took {last.seconds} s")
         return [f"{self._hosts[node.id]}: {'; '.join(details)}"] if details else []
 
-    def _summarize(self, scheduled: list[Node], postponed: list[Node], workloads: Workloads) -> None:
-        order = ", ".join(self._hosts[node.id] for node in scheduled) or "no node is due"
-        if postponed:
-            order += f"; in the next run {', '.join(self._hosts[node.id] for node in postponed)}"
-        self._plan.lines.append(f"swarm {self._swarm.cluster_id}: {order}")
-        self._plan.lines += checks.workload_advice(workloads, scheduled, allow_outage=self._options.allow_outage)
-        self._plan.lines += map(warning, self._engine_warnings(scheduled))
+    def _order(self, scheduled: list[Node], postponed: list[Node]) -> str:
+        """Return the line with the order of the nodes. Its brief form is a table of their work."""
+        cluster_id = self._swarm.cluster_id
+        nodes = {self._hosts[node.id]: node for node in scheduled}
+        later = [self._hosts[node.id] for node in postponed]
+        line = f"swarm {cluster_id}: {', '.join(nodes) or 'no node is due'}"
+        if later:
+            line += f"; in the next run {', '.join(later)}"
+        if not nodes:
+            return detail(line)
+        rows = [self._row(host, nodes[host]) for host in self._plan.nodes if host in nodes]
+        rows += [{"HOST": host, "PLAN": "waits for the next run"} for host in later]
+        return with_brief(line, f"Swarm {cluster_id} will be maintained in this order:", *rows)
+
+    def _row(self, host: str, node: Node) -> Row:
+        step = self._plan.nodes[host]
+        upgrade = self._upgrades[node.id]
+        work = ["resume an earlier run, which must have ended"] if node in self._in_maintenance else []
+        work += [upgrade.summary.removesuffix(", reboot")] if upgrade.summary not in ("", "reboot") else []
+        if tasks := self._options_of(node).tasks:
+            work.append(f"run {Path(tasks).name}")
+        work += {"yes": ["reboot"], "ask": ["reboot if needed"], "no": []}[step.reboot]
+        away = set(step.together) - {node.id, *(begun.id for begun in self._in_maintenance)}
+        if others := sorted(self._hosts[node_id] for node_id in away):
+            work.append(f"together with {', '.join(others)}")
+        if last := LastMaintenance.of(node.labels):
+            work.append(f"took {last.seconds} s last time")
+        return {"HOST": host, "PLAN": "; ".join(work)}
 
     def _engine_warnings(self, scheduled: list[Node]) -> list[str]:
         facts = {}

@@ -11,6 +11,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, is_version, version_tuple
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host.packages import download_command
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import EngineRelease, PackageInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
@@ -57,7 +58,7 @@ def _plan_upgrade(node: Node, info: HostInfo, options: MaintainOptions) -> Upgra
     engine = "" if is_current else target.version
     summary = [f"Docker Engine {node.engine_version} -> {engine}"] if engine else []
     if changes == ["*"]:
-        summary.append(f"{len(packages.upgrades)} package(s)")
+        summary.append(counted(len(packages.upgrades), "package"))
         if packages.held:
             summary.append(f"on hold: {', '.join(packages.held)}")
     if info.facts.reboot_required and options.reboot != "never":
@@ -71,7 +72,11 @@ def _choose_release(packages: PackageInfo, wanted: str) -> EngineRelease:
     installed = packages.installed
     available = packages.available
     if installed is None:
-        raise Refused(_UPGRADE, "its engine belongs to no package", "Upgrade it with maintain_tasks")
+        raise Refused(
+            _UPGRADE,
+            "its engine belongs to no package",
+            "Unset maintain_engine_version for this host, and upgrade it with maintain_tasks",
+        )
     if wanted != NEWEST and is_version(installed.version, wanted):
         return installed
     found = next((release for release in available if wanted == NEWEST or is_version(release.version, wanted)), None)
@@ -84,6 +89,6 @@ def _choose_release(packages: PackageInfo, wanted: str) -> EngineRelease:
         )
     held = sorted(set(packages.names).intersection(packages.held))
     if held and found != installed:
-        remedy = "Release it: apt-mark unhold, or dnf versionlock delete"
+        remedy = "Release the hold with apt-mark or dnf versionlock"
         raise Refused(_UPGRADE, f"{', '.join(held)} is on hold there", remedy)
     return found

@@ -46,7 +46,11 @@ def _describe_file(path: Path) -> str:
 def require_work(of_hosts: list[MaintainOptions]) -> None:
     """Refuse options that request nothing on any host, or contradict each other on one."""
     if not any(map(describe_work, of_hosts)):
-        remedy = "Set maintain_engine_version, maintain_packages, maintain_tasks or maintain_reboot=always"
+        remedy = (
+            "To upgrade the engine, add -e maintain_engine_version=newest. To upgrade all packages, add "
+            "-e maintain_packages=all. To reboot, add -e maintain_reboot=always. For your own tasks, add "
+            "-e maintain_tasks=FILE"
+        )
         raise Refused("maintain nodes", "no work was requested", remedy)
     for options in of_hosts:
         if options.packages == "all" and options.engine_version not in ("", NEWEST):

@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import (
     LastMaintenance,
@@ -44,13 +45,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.progress
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.scheduler import SwarmScheduler
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.work import require_work
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import failed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import counted_were
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, failed, to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
 
 PLANNER = Planner(subject=EACH_SWARM)
+_MOST_NAMES = 10
 
 
 @PLANNER.phase(required=["health_result", "__health_info", "__maintain_packages"])
@@ -76,9 +79,12 @@ def plan(play: Play) -> MaintainPlan:
         if any(host in decided.turns[turn] for turn in NEW_TURNS for host in hosts):
             decided.fresh += hosts
     decided.left_out += _skipped_strays(play, health)
-    decided.lines += [failed(reason) for reason in decided.left_out]
+    skips = [failed(reason) for reason in decided.left_out]
+    decided.lines += skips if decided.nodes else map(detail, skips)  # without a plan, the report follows at once
     if decided.nodes:
-        decided.intent = f"{len(decided.nodes)} node(s) will be maintained, in each swarm one after the other."
+        decided.intent = f"{counted(len(decided.nodes), 'node')} will be drained, maintained and returned to service."
+        if decided.left_out:
+            decided.intent += " What is marked FAILED below will be skipped, so the run will end as failed."
     return decided
 
 
@@ -220,14 +226,17 @@ def report(play: Play) -> MaintainReport:
     nodes = {node.id: node for info in play.host_infos("now").values() for node in info.nodes}
     cleaned_up = _cleaned_up(play.outcomes("rest", object))
     out_of_service = {node.id for node in nodes.values() if MaintenanceRecord.of(node.labels)} - cleaned_up
-    result = MaintainReport()
+    result = MaintainReport(next_step=CHECK_HEALTH)
+    changes: dict[str, list[str]] = {}  # of each maintained host
     waiting = []
     for host, step in decided.nodes.items():
         progress = MaintenanceProgress(play, host)
         if progress.has_succeeded and play.check:
-            result.lines.append(f"{host} would be maintained")
+            changes[host] = []
+            result.lines.append(detail(f"{host} would be maintained"))
         elif progress.has_succeeded:
-            result.lines.append(_success_line(host, step, nodes.get(step.id), progress))
+            changes[host] = _changes(step, nodes.get(step.id), progress)
+            result.lines.append(detail(_success_line(host, nodes.get(step.id), changes[host])))
             for broken in progress.broken_applications(step.cluster_id):
                 result.failures.append(f"Stopped after the maintenance of {host}: {broken}")
         elif step.id in out_of_service:
@@ -246,11 +255,31 @@ def report(play: Play) -> MaintainReport:
             reason = ""
             if is_out_of_time(decided, options.minutes, play.now):
                 reason = f", because {options.minutes} minutes have passed. Run again to continue"
-            result.lines.append(f"not started: {', '.join(not_started)}{reason}")
+            result.lines.append(detail(f"not started: {', '.join(not_started)}{reason}"))
         elif options.rebalance and not decided.nodes.keys().isdisjoint(hosts) and not play.check:
             result.rebalance += hosts
     result.failures += [*decided.left_out, *backup_problems(play).values(), *_broken_at_the_end(play, decided)]
+    if decided.nodes or result.failures:
+        result.verdict = _verdict(changes, is_check_mode=play.check)
+    else:
+        result.verdict = ["No node was due, so nothing was changed."]
+    if (left := [*waiting, *decided.postponed]) and not play.check:
+        first = "correct the error, and " if result.failures else ""
+        result.closing_warnings.append(to_do(f"{first}repeat this command to maintain {abridged(left, _MOST_NAMES)}."))
     return result
+
+
+def _verdict(changes: t.Mapping[str, list[str]], *, is_check_mode: bool) -> list[str]:
+    """Name the maintained hosts, and then each change with the hosts that it applies to."""
+    if not changes:
+        return ["No node was maintained."]
+    count = f"{counted(len(changes), 'node')} would be" if is_check_mode else counted_were(len(changes), "node")
+    hosts_by_change: dict[str, list[str]] = {}
+    for host, own in changes.items():
+        for change in own:
+            hosts_by_change.setdefault(change, []).append(host)
+    details = [f"  {abridged(hosts, _MOST_NAMES)}: {change}" for change, hosts in hosts_by_change.items()]
+    return [f"{count} maintained: {abridged(changes, _MOST_NAMES)}.", *details]
 
 
 def _broken_at_the_end(play: Play, decided: MaintainPlan) -> list[str]:
@@ -271,10 +300,14 @@ def _cleaned_up(outcomes: t.Mapping[str, Outcome[object]]) -> set[str]:
     return {attempt.loop_item(AbandonedNode).id for attempt in attempts if not attempt.cause}
 
 
-def _success_line(host: str, step: MaintenanceStep, node: Node | None, progress: MaintenanceProgress) -> str:
-    visit = LastMaintenance.of(node.labels) if node else None
-    parts = [f"{host} was maintained in {visit.seconds} s" if visit else f"{host} was maintained"]
+def _changes(step: MaintenanceStep, node: Node | None, progress: MaintenanceProgress) -> list[str]:
+    """Describe the upgrade of a node's engine, and the outages of its services."""
+    changes = []
     if node and node.engine_version != step.before:
-        parts.append(f"Docker Engine {step.before} -> {node.engine_version}")
-    parts += [f"no task of {name} ran for {seconds} s" for name, seconds in progress.outages().items()]
-    return "; ".join(parts)
+        changes.append(f"Docker Engine {step.before} -> {node.engine_version}")
+    return changes + [f"no task of {name} ran for {seconds} s" for name, seconds in progress.outages().items()]
+
+
+def _success_line(host: str, node: Node | None, changes: list[str]) -> str:
+    visit = LastMaintenance.of(node.labels) if node else None
+    return "; ".join([f"{host} was maintained in {visit.seconds} s" if visit else f"{host} was maintained", *changes])

@@ -46,7 +46,7 @@
 
 - name: Require confirmation for the tasks that are not modules of this collection
   ansible.builtin.fail:
-    msg: Nothing was changed. Set maintain_confirmed to true to do it.
+    msg: Nothing was changed, because the plan was not confirmed.
   any_errors_fatal: true
   when:
     - inventory_hostname in __maintain_plan.nodes
@@ -74,7 +74,7 @@
   rescue:
     - name: Continue with the swarms that were backed up
       ansible.builtin.debug:
-        msg: The other swarms are skipped.
+        msg: Only the swarms with a good backup will be maintained.
       run_once: true
 
 - name: Keep the backup's report, whose name the custom tasks may register too

@@ -57,15 +57,15 @@ def upgrade(running: str = "28.1.0", *, reboot_required: bool = False, **changes
             release("28.1.0", 2)["packages"],
             "Docker Engine 28.1.0 -> 28.1.0",
         ),
-        ({"packages": "all"}, "28.5.2", ["*"], "Docker Engine 28.1.0 -> 28.5.2, 2 package(s)"),
+        ({"packages": "all"}, "28.5.2", ["*"], "Docker Engine 28.1.0 -> 28.5.2, 2 packages"),
         ({"packages": "all", "upgrades": []}, "", [], ""),
         (
             {"packages": "all", "upgrades": ["libc6"], "held": ["docker.io"]},
             "",
             ["*"],
-            "1 package(s), on hold: docker.io",
+            "1 package, on hold: docker.io",
         ),
-        ({"packages": "all", "names": [], "installed": None, "available": []}, "", ["*"], "2 package(s)"),
+        ({"packages": "all", "names": [], "installed": None, "available": []}, "", ["*"], "2 packages"),
     ],
 )
 def test_what_is_done(options: dict[str, Any], engine: str, packages: list[str], words: str) -> None:
@@ -85,7 +85,7 @@ def test_the_packages_of_the_engine_alone() -> None:
         ({"engine_version": "26", "available": [release("26.1.5")]}, "28.1.0 is newer than 26.1.5"),
         (
             {"engine_version": "newest", "held": ["docker.io", "libc6"]},
-            "docker.io is on hold there. Release it: apt-mark",
+            "docker.io is on hold there. Release the hold with apt-mark",
         ),
         ({"engine_version": "newest", "installed": None}, "belongs to no package"),
     ],

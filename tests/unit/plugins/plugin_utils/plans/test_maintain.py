@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases impo
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialPlay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import brief_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import maintain
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
@@ -88,7 +89,13 @@ def test_managers_come_first_and_the_leader_last_of_them() -> None:
 
 def test_swarms_are_maintained_side_by_side() -> None:
     red = swarm(node("r1", manager={**node("r1")["manager"], "leader": True}), node("r2"), of="red")
-    assert order(maintain.plan(play(three(), red))) == [["m2", "r2"], ["m3"], ["m1", "r1"], ["w1"], ["w2"]]
+    assert order(maintain.plan(play(three(), red, allow_outage=True))) == [
+        ["m2", "r2"],
+        ["m3"],
+        ["m1", "r1"],
+        ["w1"],
+        ["w2"],
+    ]
 
 
 def test_what_was_begun_comes_first_and_what_is_done_is_not_done_again() -> None:
@@ -184,6 +191,29 @@ def test_a_swarm_with_errors_is_left_alone(changes: dict[str, Any], options: dic
     assert bool(answer.nodes) is not bool(words)
 
 
+@pytest.mark.parametrize("managers", [["m1"], ["m1", "m2"]])
+def test_a_needed_manager_is_refused_by_the_plan_even_if_health_accepts_it(managers: list[str]) -> None:
+    found = swarm(*map(node, managers), node("w1", role="worker"))
+    answer = maintain.plan(play(found))
+    assert not answer.intent
+    assert answer.left_out[0].endswith("add -e maintain_allow_outage=true.")
+    assert maintain.plan(play(found, allow_outage=True)).intent
+
+
+def test_the_workers_of_a_single_manager_need_no_outage() -> None:
+    found = swarm(node("m1"), node("w1", role="worker"))
+    found["nodes"][0]["labels"] = {"quorate.swarm.maintained": "2027-01-14T08:00:00Z 48 patch.yml"}
+    assert order(maintain.plan(play(found))) == [["w1"]]
+
+
+def test_allowing_an_outage_does_not_help_while_a_manager_is_down() -> None:
+    found = three()
+    found["nodes"][2]["manager"]["reachability"] = "unreachable"
+    answer = maintain.plan(play(found, allow_outage=True))
+    assert not answer.nodes
+    assert "1 of 3 managers are reachable, 2 are needed" in answer.left_out[0]
+
+
 def test_hosts_that_do_not_answer_are_left_out() -> None:
     found = three()
     found["members"][2]["state"] = "unreachable"
@@ -239,7 +269,7 @@ def many(*zones: str) -> dict[str, Any]:
     ],
 )
 def test_workers_of_one_zone_may_go_together(wanted: str, rounds: list[list[str]]) -> None:
-    answer = maintain.plan(play(many("a", "b", "a", "a", "b"), workers_at_a_time=wanted))
+    answer = maintain.plan(play(many("a", "b", "a", "a", "b"), workers_at_a_time=wanted, allow_outage=True))
     assert order(answer) == [["m1"], *rounds]
     assert answer.nodes["w2"].together == [f"id-{host}" for host in next(each for each in rounds if "w2" in each)]
 
@@ -255,7 +285,14 @@ def test_the_run_ends_after_some_nodes() -> None:
     found["nodes"][4]["labels"] = BEGUN
     answer = maintain.plan(play(found, pause_after=2))
     assert order(answer) == [["w2"], ["m2"], ["m3"]]
-    assert answer.lines == [f"w2: {TAKEOVER}", "swarm blue: w2, m2, m3; in the next run m1, w1"]
+    assert answer.lines == ["swarm blue: w2, m2, m3; in the next run m1, w1", f"w2: {TAKEOVER}"]
+    assert [(row["HOST"], row["PLAN"]) for row in brief_of(answer.lines[0])[1:]] == [
+        ("w2", "resume an earlier run, which must have ended; run patch.yml"),
+        ("m2", "run patch.yml"),
+        ("m3", "run patch.yml"),
+        ("m1", "waits for the next run"),
+        ("w1", "waits for the next run"),
+    ]
     assert list(answer.nodes) == ["w2", "m2", "m3"]
 
 
@@ -281,7 +318,7 @@ def test_engines_are_upgraded_where_they_can_be() -> None:
     }
     answer = maintain.plan(play(found, task_results={"packages": task_results}, tasks="", engine_version="newest"))
     assert order(answer) == [["m1"], ["m2"], ["w2"]]
-    assert answer.lines[:3] == [
+    assert answer.lines[1:4] == [
         f"m1: {TAKEOVER}",
         "m2: Docker Engine 28.5.2 -> 28.6.0",
         "w2: Docker Engine 28.5.2 -> 28.6.0",
@@ -465,6 +502,8 @@ def test_the_report_says_how_each_node_is() -> None:
     }
     answer = maintain.report(later(found, **task_results))
     assert answer.lines == ["m2 was maintained in 48 s; no task of db ran for 4.5 s", "not started: w1, w2"]
+    assert answer.verdict == ["1 node was maintained: m2.", "  m2: no task of db ran for 4.5 s"]
+    assert answer.closing_warnings == ["To do: correct the error, and repeat this command to maintain w1, w2."]
     assert answer.result_fields() == {"rebalance": []}
     assert answer.failures == [
         "m3 is out of service: the kernel panics. Repair it and run again to resume with this node.",

@@ -121,7 +121,7 @@ def succeed(awx, name, **variables):
 
 
 def test_prepare_and_the_first_keys(awx, lab, tmp_path):
-    assert "w1: all requirements are met" in awx.launch("Swarm prepare").output
+    assert "hosts are ready. Nothing had to be installed." in awx.launch("Swarm prepare").output
     first = key_of(lab.host("m1"))
     succeed(awx, "Swarm key rotation", rotate_unlock_key_policy="always")
     exported = vault(tmp_path, "decrypt", text=lab.host("w1").run("cat /root/swarm-escrow.vault").stdout)

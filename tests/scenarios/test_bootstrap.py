@@ -147,7 +147,9 @@ def test_managers_are_drained_when_all_services_have_another_place(scene: Scene)
     create_service(m1, "bound", "--constraint", "node.role==manager")
     m1.docker("run", "--detach", "--name", "plain", "busybox:latest", "sleep", "1000000")
     scene.refused(
-        "drain_managers", "have tasks there that no other node can run: bound", "set drain_managers_allow_stranded"
+        "drain_managers",
+        "have tasks there that no other node can run: bound",
+        "add -e drain_managers_allow_stranded=true",
     )
     scene.refused("drain_managers", "w1", "is not a manager", nodes=["w1"])
     m1.docker("service", "rm", "bound")

@@ -66,7 +66,7 @@ def test_the_main_job(lab_factory, engine, profile):
             options = "".join(f" -e {each}" for each in variables)
             return run_unprivileged(user, f"ansible-playbook -i inventory quorate.swarm.{name}{options}")
 
-        assert play("prepare").count("all requirements are met") == 2
+        assert "2 of 2 hosts are ready. Nothing had to be installed." in play("prepare")
         # The agent's mount is not data, but a new host with another data root would lack it.
         volumes = f"{worker.kind.profile.data_root}/volumes"
         assert volumes not in play("backup_data").replace(f"depends on host path {volumes}", "")

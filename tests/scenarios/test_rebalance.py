@@ -133,7 +133,7 @@ def test_it_stops_at_a_failed_update(lab: Lab, playbook: RunPlaybook) -> None:
     # the second run leaves it alone, and goes on; here in check mode
     run = playbook(lab, "rebalance", {"rebalance_services": "*"}, ["--check"])
     assert "web rebalanced (" in run.stdout
-    assert re.search("broken (paused|updating)", run.stdout)
+    assert re.search("broken was skipped: (its last update has failed|it is being updated)", run.stdout)
     lab.hosts["m1"].docker("service", "rm", "broken")
 
 

@@ -138,7 +138,7 @@ class Impact:
         if self.allow_empty or not leaving:
             return None
         causes = [f"{effect.where} ({effect.obstacle})" if effect.obstacle else effect.where for effect in leaving]
-        move = f"Set {move_option}=true to move the data first" if move_option else "Run quorate.swarm.move_data"
+        move = f"Add -e {move_option}=true to move the data first" if move_option else "Run quorate.swarm.move_data"
         return Refused(
             attempted,
             f"tasks would start on another node without their data: {'; '.join(causes)}",
@@ -158,9 +158,10 @@ class Impact:
         names = sorted({effect.service for effect in self.stranded})
         if not names:
             return
-        remedy = f"Make another node active, change the constraints, or set {allowed_by} to stop these tasks anyway"
+        allow = f"add -e {allowed_by}=true" if move_option else f"set {allowed_by}"  # only a role has a move_option
+        remedy = f"Make another node active, change the constraints, or {allow} to stop these tasks anyway"
         if move_option and any(effect.data for effect in self.stranded):
-            remedy += f". To move services with their data, set {move_option}=true"
+            remedy += f". To move services with their data, add -e {move_option}=true"
         raise Refused(
             attempted,
             f"{len(names)} service(s) have tasks there that no other node can run: {', '.join(names)}; a task can move only if it has no local data, and "

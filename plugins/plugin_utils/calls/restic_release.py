@@ -32,7 +32,7 @@ _ARCHITECTURES = {
     **{name: name for name in ("ppc64le", "riscv64", "s390x")},
 }
 _ATTEMPTED = "get the restic of prepare_restic"
-_BY_HAND = "Download restic yourself, and set prepare_restic to its path on the controller"
+_BY_HAND = "Download restic to the controller yourself, and add -e prepare_restic=FILE"
 
 
 def fetch_restic(source: str, sha256: str, machine: str) -> bytes:
@@ -46,7 +46,7 @@ def fetch_restic(source: str, sha256: str, machine: str) -> bytes:
         sha256 = sha256 or CHECKSUMS.get(architecture, "")
     is_url = source.startswith(("https://", "http://"))
     if is_url and not sha256:
-        remedy = "Set prepare_restic_sha256 to that of the file, which the release's SHA256SUMS has"
+        remedy = "Look up the file in the release's SHA256SUMS, and add -e prepare_restic_sha256=CHECKSUM"
         raise Refused(_ATTEMPTED, "a download needs a checksum", remedy)
     try:
         content = _download(source) if is_url else Path(parse_path(source)).read_bytes()

@@ -57,7 +57,7 @@ def _manager_address(play: Play, host: str) -> tuple[str, str]:
         return given, ""
     return (
         given,
-        f"its Raft address is {raft}, but the inventory has {address}; correct the inventory, or run quorate.swarm.rejoin_manager",
+        f"its Raft address is {raft}, but the inventory has {address}; correct the inventory, or let the manager rejoin",
     )
 
 

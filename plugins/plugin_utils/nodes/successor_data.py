@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 
 _OVERRIDES = (
-    "list the volumes in swarm_disposable_volumes or swarm_shared_volumes, or set swarm_allow_empty_volumes=true"
+    "list the volumes in swarm_disposable_volumes or swarm_shared_volumes, or add -e swarm_allow_empty_volumes=true"
 )
 
 

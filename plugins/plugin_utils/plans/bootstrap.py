@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import SchedulerNode, qualifies
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import changed_spec, spec_of
@@ -27,13 +28,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import (
     NodeUpdate,
     delegated_info,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import announcements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bootstrap import BootstrapOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import HostVariables, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line, quorum_summary
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
     shared_volumes,
@@ -74,6 +77,7 @@ class BootstrapPlan(Plan):
     joining: dict[str, dict[str, JoinStep]]  #: by role, then by host
     wanted: dict[str, DesiredNode]  #: by host
     shared: dict[str, list[str]]  #: the shared volumes, by node ID
+    is_new: bool = False  #: whether the swarm is created
 
 
 @PLANNER.phase(required=["__bootstrap_info"], ignored=["__swarm_later"])
@@ -104,10 +108,11 @@ def plan(play: Play) -> BootstrapPlan:
     workloads = workloads_of(play, infos[first], infos.values())
     lines += [f"{host} will join as a {role}" for role, steps in joins.items() for host in steps]
     lines += [_describe_update(update) for update in _node_updates(infos[first], infos, wanted)]
-    lines += [*join_details, *_impact_lines(play.infos, workloads, wanted)]
+    effects = [*join_details, *_impact_lines(play.infos, workloads, wanted)]
     network = joining.inventory_network(play, first, selection.addresses[first])
     return BootstrapPlan(
-        lines=lines or ["The swarm already matches the inventory"],
+        lines=announcements(lines or ["The swarm already matches the inventory"], is_check_mode=play.check) + effects,
+        is_new=not existing,
         intent="Run without --check to apply this plan." if lines and play.check else "",
         first=FirstManager(first, infos[first].raft_address or network.manager_address),
         network=network,
@@ -138,15 +143,44 @@ def report(play: Play) -> Plan:
     end = delegated_info(play, "end")
     node_ids = {node.id for node in end.nodes}
     failures = []
-    for host in play.required("plan", BootstrapPlan).wanted:
-        if joining.node_id_after_join(play, host) not in node_ids:
+    planned = play.required("plan", BootstrapPlan)
+    members = []
+    for host in planned.wanted:
+        if joining.node_id_after_join(play, host) in node_ids:
+            members.append(host)
+        else:
             reason = joining.join_failure(play, host) or play.host_infos("now")[host].why
             failures.append(f"{host} is not in the swarm: {reason}")
     cause = play.outcome("changed", object).cause or end.cause
     if cause:
         failures.append(cause)
     join_lines, join_failures = joining.outcome(play)
-    return Plan(lines=_layout_lines(end, play.shared.swarm_zone_label) + join_lines, failures=failures + join_failures)
+    result = Plan(
+        lines=_layout_lines(end, play.shared.swarm_zone_label) + join_lines, failures=failures + join_failures
+    )
+    result.verdict = [" ".join(_outcome(play, planned, members, end, has_failed=bool(result.failures)))]
+    escrow = play.shared.swarm_escrow_file
+    if planned.is_new and escrow and play.options_for(BootstrapOptions).autolock:
+        result.closing_warnings.append(
+            to_do(f"save {escrow} outside the controller. The managers need its unlock key after each restart.")
+        )
+    return result
+
+
+def _outcome(play: Play, planned: BootstrapPlan, members: list[str], end: HostInfo, *, has_failed: bool) -> list[str]:
+    """Return the sentences of the verdict."""
+    sentences = [f"A new swarm was created on {planned.first.host}."] if planned.is_new else []
+    for role, steps in planned.joining.items():
+        if joined := [host for host in steps if host in members]:
+            sentences.append(f"{abridged(joined)} joined as {f'a {role}' if len(joined) == 1 else f'{role}s'}.")
+    updates = play.outcome("changed", object).items
+    if updated := [update.loop_item(NodeUpdate).name for update in updates if update.changed]:
+        sentences.append(f"The role, availability or labels of {abridged(updated)} were set.")
+    if not sentences:
+        sentences.append("No node was added or changed." if has_failed else "The swarm already matched the inventory.")
+    if end.quorum:
+        sentences.append(f"The swarm has {counted(len(end.nodes), 'node')}: {quorum_summary(end.quorum)}.")
+    return sentences
 
 
 def _layout_lines(view: HostInfo, zone_label: str) -> list[str]:
@@ -155,7 +189,8 @@ def _layout_lines(view: HostInfo, zone_label: str) -> list[str]:
     reasons = list(quorum.odd_reasons(len(quorum.managers_of(view.nodes))))
     if zone_label and any(node.labels.get(zone_label) for node in view.nodes):
         reasons += quorum.zone_reasons(view.nodes, zone_label)
-    return [quorum_line(view), *(f"{reason.message}. {reason.remedy}" for reason in reasons)]
+    state = quorum_line(view) if view.quorum.reasons else detail(quorum_line(view))
+    return [state, *(f"{reason.message}. {reason.remedy}" for reason in reasons)]
 
 
 def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
@@ -180,7 +215,7 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
         elif address and address not in info.own_addresses and address not in addresses_of(info, address):
             yield f"{host}: its address {address} is not an address of this host"
     if play.options_for(BootstrapOptions).autolock and not play.has_escrow:
-        yield "bootstrap_autolock is set, but no escrow is configured for the unlock key; set swarm_escrow_file or swarm_escrow_program"
+        yield "bootstrap_autolock is set, but no escrow is configured for the unlock key; set swarm_escrow_file or swarm_escrow_program in the inventory"
     if play.options_for(BootstrapOptions).autolock and (refusal := play.escrow_refusal):
         yield f"bootstrap_autolock is set, but swarm_escrow_file would not keep the key: {refusal.cause}. {refusal.remedy}"
 
@@ -194,8 +229,8 @@ def _limit_problems(play: Play) -> t.Iterator[str]:
     if missing:
         yield (
             f"no host of this run is in a swarm, but the run leaves out {', '.join(missing)}, which may be "
-            "in one. Run without --limit. To create a separate swarm, put its managers into another group and set "
-            "swarm_managers_group to that group"
+            "in one. Run without --limit. To create a separate swarm, put its managers into another group, and add "
+            "-e swarm_managers_group=GROUP"
         )
 
 

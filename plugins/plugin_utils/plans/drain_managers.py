@@ -21,12 +21,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan import MovePlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.drain_managers import DrainManagersOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
@@ -44,6 +45,7 @@ class DrainManagersPlan(Plan):
     #: For the API host of each swarm, the managers that it drains, in order.
     steps: dict[str, list[NodeRef]] = dataclasses.field(default_factory=dict)
     shared: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the shared volumes, by node ID
+    names: dict[str, str] = dataclasses.field(default_factory=dict)  #: for the verdict, by node ID
     left_out: list[str] = dataclasses.field(default_factory=list)  #: an error for each swarm that cannot be drained
 
 
@@ -60,12 +62,44 @@ def plan(play: Play) -> DrainManagersPlan:
         require_no_move_on(_ATTEMPTED, swarm.view, [node.id for node in targets])
         impact = _checked_impact(own, workloads, targets)
         require_no_restore_on(_ATTEMPTED, workloads.services, [node.id for node in targets])
+        hosts = swarms.hosts_of(swarm.infos, targets)
         for node in targets:
-            result.lines.append(_describe(node, infos.get(node.id, HostInfo())))
+            name = short_name(node, swarm.view.nodes, hosts.get(node.id, ""))
+            result.names[node.id] = name
+            result.lines.append(_describe(node, name, infos.get(node.id, HostInfo())))
             result.shared[node.id] = shared_volumes(workloads, node.id)
         result.lines += [*impact.lines(), *_unused_data(Observation(own, swarm), targets)]
         result.steps[str(swarm.host)] = node_refs(targets)
     return result
+
+
+@PLANNER.phase(required=["__drain_managers_plan", "__drain_managers_drained"])
+def report(play: Play) -> Plan:
+    """Say which managers were drained. The lines name the skipped swarms, for which the role fails at its end."""
+    planned = play.required("plan", DrainManagersPlan)
+    drained = []
+    unchanged = []
+    left = []
+    for host, nodes in planned.steps.items():
+        attempts = {item.loop_item(NodeRef).id: item for item in play.outcome("drained", object, host).items}
+        for node in nodes:
+            attempt = attempts.get(node.id)
+            if attempt is None or not attempt.succeeded:
+                left.append(planned.names[node.id])
+            elif attempt.changed:
+                drained.append(planned.names[node.id])
+            else:
+                unchanged.append(planned.names[node.id])
+    verdict = [f"{', '.join(drained) or 'No manager'} {'would be' if play.check else _were(drained)} drained."]
+    if unchanged:
+        verdict.append(f"{', '.join(unchanged)} {_were(unchanged)} already drained.")
+    if left:
+        verdict.append(f"{', '.join(left)} could not be drained: see the error above.")
+    return Plan(lines=list(map(detail, planned.left_out)), verdict=[" ".join(verdict), *planned.left_out])
+
+
+def _were(names: t.Sized) -> str:
+    return "were" if len(names) > 1 else "was"
 
 
 @PLANNER.phase(required=["__drain_managers_info"])
@@ -86,7 +120,7 @@ def before_move(play: Play) -> Plan:
     for swarm, targets in _selected(play) if moves.moves else ():
         own = play.for_hosts(swarm.infos)
         impact = _checked_impact(own, moves.without_moved(workloads_of(own, swarm.view, swarm.infos.values())), targets)
-        result.lines += [f"Then {', '.join(node.name for node in targets)} will be drained", *impact.lines()]
+        result.lines += [f"Then {', '.join(node.hostname for node in targets)} will be drained", *impact.lines()]
     return result
 
 
@@ -108,7 +142,7 @@ def _unused_data(seen: Observation, targets: list[Node]) -> t.Iterator[str]:
     for node in targets:
         if names := sorted({task.service for task in stopped if node.id in (task.home, *task.candidates)}):
             yield warning(
-                f"{node.name} has data of stopped services, which cannot start on it after the drain: {', '.join(names)}. "
+                f"{node.hostname} has data of stopped services, which cannot start on it after the drain: {', '.join(names)}. "
                 "Before you start them, run again with -e drain_managers_move_data=true"
             )
 
@@ -141,7 +175,7 @@ def _left_out(play: Play) -> list[str]:
     for host, problem in swarms.strays(play.infos, found).items():
         if problem and _is_drained_by_default(play, host):
             reasons.append(f"{host} was not drained: {problem}")
-    return [f"{reason}. Run quorate.swarm.health for the remedy." for reason in reasons]
+    return [f"{reason}. To see what it needs: {CHECK_HEALTH.command}" for reason in reasons]
 
 
 def _is_drained_by_default(play: Play, host: str) -> bool:
@@ -165,14 +199,17 @@ def _select_managers(nodes: list[Node], requested: set[str], hosts: t.Mapping[st
     return selected
 
 
-def _describe(node: Node, info: HostInfo) -> str:
+def _describe(node: Node, name: str, info: HostInfo) -> str:
+    """Announce a drain. The line is a detail if it says no more than the verdict will."""
     action = "is already drained" if node.availability == "drain" else "will be drained"
     containers = info.facts.containers
     if containers is None:
-        return f"{node.name} {action}; its standalone containers are unknown"
-    if containers:
-        return f"{node.name} {action}; these standalone containers will stay: {', '.join(containers)}"
-    return f"{node.name} {action}; it has no standalone containers"
+        rest = "its standalone containers are unknown"
+    elif containers:
+        rest = f"these standalone containers will stay: {', '.join(containers)}"
+    else:
+        return detail(f"{node.name} {action}; it has no standalone containers")
+    return with_brief(f"{node.name} {action}; {rest}", f"{name} {action}; {rest}")
 
 
 def expected_applications(play: Play) -> Expected:

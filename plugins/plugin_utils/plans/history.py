@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
@@ -19,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.history impo
     HistoryEvent,
     HistoryResult,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import counted_were
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.layout import table
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, with_brief
@@ -27,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, strays, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(subject=EACH_SWARM)
 _ATTEMPTED = "read the history"
@@ -74,7 +77,8 @@ def plan(play: Play) -> HistoryPlan:
         decided.swarms.update(part.swarms)
         decided.unread += part.unread
     if not decided.steps:
-        raise Refused(_ATTEMPTED, f"no manager can read its log ({describe_states(play.infos)})", "Set swarm_archive")
+        cause = f"no manager can read its log ({describe_states(play.infos)})"
+        raise Refused(_ATTEMPTED, cause, "To read a backup instead, add -e swarm_archive=ARCHIVE")
     return decided
 
 
@@ -121,6 +125,8 @@ def report(play: Play) -> HistoryReport:
             result.failures.append(f"{source} on {host}: FAILED: {log.cause}")
         else:
             result.lines += _section(own, host, source, log.value)
+            kind = "difference" if own.options_for(HistoryOptions).compared_with else "change"
+            result.verdict.append(f"{counted_were(len(log.value.events), kind)} listed for {source}.")
             records = ({"source": source, **encode(event)} for event in log.value.events)
             if file := own.options_for(HistoryOptions).file:
                 result.files[file] = result.files.get(file, "") + "".join(
@@ -135,11 +141,22 @@ def _section(play: Play, host: str, source: str, log: HistoryResult) -> list[str
     body = [*_table(log.events), *_unmatched(log)]
     compared_with = play.options_for(HistoryOptions).compared_with
     if not compared_with:
-        return [f"{source}, read on {host}:", *body, *_notes(log)]
+        return [f"{source}, read on {host}:", *body, *_notes(log, _options_for_log(play, host))]
     baseline = _archive_name(compared_with, play.outcome("other_taken", FetchedArchive, host))
     if not log.events:
         body.append("There is no difference.")
     return [f"{source}, compared with {baseline}, read on {host}:", *body]
+
+
+def _options_for_log(play: Play, host: str) -> str:
+    """Return the options with which bring_back reads the same log as this host, after a space."""
+    site = play.shared
+    if site.swarm_archive:
+        given = {"swarm_archive": site.swarm_archive, "swarm_archive_on": site.swarm_archive_on}
+        return f" {as_options({name: value for name, value in given.items() if value})}"
+    swarms = swarms_of(play.infos)
+    hosts = next((swarm.infos for swarm in swarms if host in swarm.infos), [host])
+    return f" --limit {shlex.quote(','.join(hosts))}" if len(swarms) > 1 else ""
 
 
 def _archive_name(given: str, fetched: Outcome[FetchedArchive]) -> str:
@@ -207,19 +224,20 @@ def _unmatched(log: HistoryResult) -> t.Iterator[str]:
         yield f"history_objects: {entry.name} matches nothing in this log. {suggestion(entry.nearest)}".strip()
 
 
-def _notes(log: HistoryResult) -> t.Iterator[str]:
-    """What the table omits, and how to undo the last removal."""
+def _notes(log: HistoryResult, source: str) -> t.Iterator[str]:
+    """What the table omits, and how to undo the last removal. `source` has the options that select this log."""
     if not log.events:
         yield "No matching changes."
     if log.older:
-        yield f"{log.older} older changes are not shown: see history_newest and history_since."
+        yield f"{log.older} older changes are not shown. To list all, add -e history_newest=0"
     yield (
         f"The log covers {log.read_since} to {log.read_until} and does not record who made a change. "
-        "For earlier changes, set swarm_archive to an archive."
+        "For earlier changes, add -e swarm_archive=ARCHIVE"
     )
     removals = [event for event in log.events if event.action == "remove" and event.kind in _RECREATABLE]
     if removals:
-        yield f"To undo a removal, run quorate.swarm.bring_back, for example with -e bring_back={_last_removed(removals)}"
+        options = as_options({"bring_back": _last_removed(removals)})
+        yield f"To undo the last removal: ansible-playbook quorate.swarm.bring_back {options}{source}"
     if log.missing:
         yield f"{log.missing} entries are missing from this log, because the manager was offline. Choose another manager with --limit."
     if log.sealed:

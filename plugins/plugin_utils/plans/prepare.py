@@ -9,11 +9,12 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult, RouteResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import parse_copy_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import copies_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import names_directory
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -93,6 +94,7 @@ def report(play: Play) -> Plan:
     """Report what was installed on each host, and fail if a host is not ready."""
     decided = Plan()
     outcomes = play.outcomes("installed", RequirementsResult)
+    routes: dict[str, list[str]] = {}
     for host, outcome in outcomes.items():
         result = outcome.read_as(RequirementsResult)
         route = play.outcome("routes", RouteResult, host)
@@ -101,11 +103,12 @@ def report(play: Play) -> Plan:
             decided.lines.append(f"{host}: {_changes(result, play.check)}{found}")
         elif not outcome.cause and not route.cause:
             where = f" (libraries in {result.environment})" if result.environment else ""
-            decided.lines.append(f"{host}: all requirements are met{where}")
+            decided.lines.append(detail(f"{host}: all requirements are met{where}"))
         decided.lines += [prefixed(f"{host}: ", warning(limitation)) for limitation in result.limitations]
         if route.value:
             place = "the data repository" if route.value.exists else "the storage, which has no data repository yet"
-            decided.lines.append(f"{host}: restic reaches {place}")
+            decided.lines.append(detail(f"{host}: restic reaches {place}"))
+            routes.setdefault(place, []).append(host)
         if outcome.cause or route.cause:
             decided.failures.append(f"{host}: {_cause(outcome) or route.cause}.")
     copies = [copy for host in play.hosts for copy in copies_of(play.for_host(host).shared.swarm_data_copies)]
@@ -113,7 +116,10 @@ def report(play: Play) -> Plan:
     problems = dict.fromkeys(str(copy.parsed) for copy in copies if isinstance(copy.parsed, SwarmError))
     decided.lines += [warning(f"backup_data would fail. {problem}") for problem in problems]
     ready = len(outcomes) - len(decided.failures)
-    decided.verdict.append(f"{ready} of {len(outcomes)} hosts {'would be' if play.check else 'are'} ready")
+    verdict = f"{ready} of {len(outcomes)} hosts {'would be' if play.check else 'are'} ready."
+    if not decided.failures and not any(outcome.changed for outcome in outcomes.values()):
+        verdict += " Nothing had to be installed."
+    decided.verdict = [verdict, *(f"  {abridged(hosts)}: restic reaches {place}" for place, hosts in routes.items())]
     return decided
 
 

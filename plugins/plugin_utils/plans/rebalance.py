@@ -10,12 +10,13 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import counted_were
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rebalance import RebalanceOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -27,6 +28,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_opti
 
 PLANNER = Planner(subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__rebalance_info"])
+#: Why a service was skipped, by its outcome. Global services and jobs cannot be uneven, and `crowded` gets a warning.
+_LEFT_BECAUSE = {
+    "uneven": "too few of its tasks would move",
+    "updating": "it is being updated",
+    "paused": "its last update has failed",
+    "unsettled": "not all of its tasks run",
+    "not_judged": "its placement depends on generic resources or cluster volumes, or the nodes lack capacity",
+}
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -40,7 +49,7 @@ def plan(play: Play) -> RebalancePlan:
     _require_choice(play)
     swarms = [swarm for swarm in _swarms(play) if not swarm.problem]
     return RebalancePlan(
-        lines=[f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services" for swarm in swarms],
+        lines=[detail(f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services") for swarm in swarms],
         steps={str(swarm.host): swarm.cluster_id for swarm in swarms},
     )
 
@@ -48,7 +57,7 @@ def plan(play: Play) -> RebalancePlan:
 def _require_choice(play: Play) -> None:
     options = play.options_for(RebalanceOptions)
     if not (options.services or options.labels):
-        remedy = "Set rebalance_services, where * stands for all, or rebalance_labels"
+        remedy = "Set rebalance_services or rebalance_labels. For all services, add -e 'rebalance_services=*'"
         raise Refused("rebalance services", "none were chosen", remedy)
 
 
@@ -82,12 +91,36 @@ def report(play: Play) -> Plan:
     outcomes = {host: with_progress(outcome) for host, outcome in play.outcomes("outcome", RebalanceResult).items()}
     swarms = list(_swarms(play))
     summary = report_swarms(play.infos, swarms, outcomes, summarize)
+    summary.lines = [detail(line) if line not in summary.failures else line for line in summary.lines]
     report_blank_managers(summary, play, play.hosts)
     for swarm in swarms:
         result = outcomes[swarm.host].value if swarm.host in outcomes else None
+        if result:
+            summary.verdict += _verdict(swarm, result, is_check_mode=play.check)
         if result and result.underused_nodes:
             summary.closing_warnings.append(_crowding_warning(play.for_hosts(swarm.infos), swarm, result))
     return summary
+
+
+def _verdict(swarm: Swarm, result: RebalanceResult, *, is_check_mode: bool) -> list[str]:
+    """Count the rebalanced services, and give a line to each one that was moved, or left uneven."""
+    if not result.services:
+        headline = f"No service of swarm {swarm.cluster_id} was chosen, so nothing was changed."
+    else:
+        moved = sum(service.outcome == "rebalanced" for service in result.services)
+        even = sum(service.outcome == "even" for service in result.services)
+        count = f"{counted(moved, 'service')} would be" if is_check_mode else counted_were(moved, "service")
+        headline = f"{count} rebalanced in swarm {swarm.cluster_id}."
+        if even:
+            headline += f" {counted_were(even, 'service')} already spread evenly."
+    lines = []
+    for service in result.services:
+        if service.outcome in _LEFT_BECAUSE:
+            lines.append(f"{service.name} was skipped: {_LEFT_BECAUSE[service.outcome]}")
+        elif service.outcome in ("rebalanced", "still_uneven", "local_data"):
+            lines.append(_describe_services(RebalanceResult(services=[service])))
+    lines += [f"no service has the label {label}" for label in result.unmatched_labels or ()]
+    return [headline, *(f"  {line}" for line in lines)]
 
 
 def _crowding_warning(play: Play, swarm: Swarm, result: RebalanceResult) -> str:

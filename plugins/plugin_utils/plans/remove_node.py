@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import names_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import reruns_after_removal
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
@@ -22,13 +23,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import FinishPlan, NodeUpdate, delegated_info
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_node import RemoveNodeOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line, quorum_summary
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
     SITE_PREFIX,
     require_no_move_on,
@@ -51,6 +53,7 @@ PLANNER = Planner(subject=Subject(_subject, ["__remove_node_info"]))
 class RemovalPlan(Plan):
     through: str  #: the manager that removes the node
     cluster_id: str = ""  #: empty if there is nothing to do
+    name: str = ""  #: of the node, for the verdict
     host: str = ""  #: the node's host; empty if it is unreachable
     #: The node with the role and availability to restore after a failure. Empty if it is no longer listed.
     nodes: list[NodeUpdate] = dataclasses.field(default_factory=list)
@@ -94,12 +97,16 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
     host = _host_of_node(infos, node_id)
     if not node and not host:
         _require_gone(play, options.node)
-        lines = [f"No swarm of this play has a node {options.node}", *_possibly_meant(infos)]
-        return RemovalPlan(lines=lines, through=play.hosts[0])  # Ansible resolves delegate_to even for skipped tasks
-    name = node.name if node else options.node
+        unknown = f"No swarm of this play has a node {options.node}"
+        return RemovalPlan(
+            lines=[detail(unknown), *_possibly_meant(infos)],
+            verdict=[f"{unknown}, so nothing was removed."],
+            through=play.hosts[0],  # Ansible resolves delegate_to even for skipped tasks
+        )
     cluster_id = cluster_id or infos[host].cluster_id
     through = _other_manager(infos, host, cluster_id, options.node)
-    result = RemovalPlan(through=through, cluster_id=cluster_id, host=host)
+    name = short_name(node, infos[through].nodes, host) if node else options.node
+    result = RemovalPlan(through=through, cluster_id=cluster_id, name=name, host=host)
     result.engine_is_down = bool(host) and infos[host].state == "daemon_down"
     if node:
         _require_removable(node, infos[through], host, force=options.force)
@@ -120,7 +127,7 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
     if node and node.state == "ready":
         require_no_restore_on(f"remove {name}", workloads.services, [node_id])
     result.shared_volumes = shared_volumes(workloads, node_id)
-    result.lines = [f"{name}: {through} will remove it from swarm {cluster_id}"]
+    result.lines = [detail(f"{node.name if node else name}: {through} will remove it from swarm {cluster_id}")]
     given_up = services_with_data_on(Observation(play, _swarm_of(infos, through)), node_id)
     if given_up and not moves:
         result.lines.append(f"{name} has the current data of {', '.join(given_up)}, which will be given up")
@@ -134,7 +141,7 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
         result.lines.append(
             f"{host}: standalone containers ({names}) will stay on the host and lose their overlay networks"
         )
-    result.pending_intent = _intent(name, result, infos)
+    result.pending_intent = _intent(result, infos)
     return result
 
 
@@ -172,11 +179,16 @@ def report(play: Play) -> Plan:
     )
     name = planned.nodes[0].name if planned.nodes else planned.host
     if not cause:
-        return Plan(lines=[f"{name} was removed", quorum_line(end)])
+        state = quorum_line(end)
+        verdict = f"{planned.name} was removed from swarm {planned.cluster_id}."
+        if end.quorum and not end.quorum.reasons:
+            state = detail(state)
+            verdict += f" {quorum_summary(end.quorum)}."
+        return Plan(lines=[detail(f"{name} was removed"), state], verdict=[verdict])
     before = [(node.id, node.role, node.availability) for node in planned.nodes]
     is_restored = any((node.id, node.role, node.availability) in before for node in end.nodes)
     outcome = "It has its previous role and availability" if is_restored else "Fix the cause, and run again to resume"
-    return Plan(failures=[f"Could not remove {name}: {cause}. {outcome}."])
+    return Plan(failures=[f"Could not remove {planned.name}: {cause}. {outcome}."])
 
 
 def _find_node(infos: HostInfos, wanted: str) -> tuple[str, Node | None]:
@@ -205,18 +217,22 @@ def _require_gone(play: Play, wanted: str) -> None:
     nodes = [node for swarm in swarms.swarms_of(play.infos) for node in swarm.view.nodes]
     hosts = swarms.hosts_of(play.infos, nodes)
     inventory = play.groups.get("all", ())
-    unnamed = [node.name for node in nodes if node.id not in hosts and node.hostname not in inventory]
+    unnamed = [node for node in nodes if node.id not in hosts and node.hostname not in inventory]
     if wanted not in play.infos and wanted in inventory and unnamed:
-        cause = f"that host is not in this run, and may be any of these nodes: {', '.join(unnamed)}"
-        raise Refused(attempted, cause, "Include it in the run, or set remove_node_node to the ID of the node")
+        cause = f"that host is not in this run, and may be any of these nodes: {names_of(unnamed)}"
+        raise Refused(attempted, cause, f"Include it in the run, or {_name_by_id(unnamed)}")
     if wanted not in play.infos or wanted not in play.for_host(wanted).members("swarm_managers_group"):
         return
     info = play.infos[wanted]
     lost = [node for node in nodes if node.manager and not node.manager.reachable and node.id not in hosts]
-    candidates = [node.name for node in lost if info.is_silent or node.hostname == info.hostname]
+    candidates = [node for node in lost if info.is_silent or node.hostname == info.hostname]
     if candidates:
-        cause = f"it matches no node, but may be a lost manager that is still in the quorum: {', '.join(candidates)}"
-        raise Refused(attempted, cause, "Nothing was changed. Set remove_node_node to the ID of the node")
+        cause = f"it matches no node, but may be a lost manager that is still in the quorum: {names_of(candidates)}"
+        raise Refused(attempted, cause, f"Nothing was changed. If you mean that, {_name_by_id(candidates)}")
+
+
+def _name_by_id(candidates: t.Sequence[Node]) -> str:
+    return f"name the node by its ID: -e remove_node_node={candidates[0].id if len(candidates) == 1 else 'NODE_ID'}"
 
 
 def _possibly_meant(infos: HostInfos) -> t.Iterator[str]:
@@ -242,10 +258,17 @@ def _host_of_node(infos: HostInfos, node_id: str) -> str:
 def _other_manager(infos: HostInfos, leaving: str, cluster_id: str, name: str) -> str:
     others = {host: info for host, info in infos.items() if host != leaving}
     manager = swarms.api_host(others, cluster_id)
-    if manager is None:
-        cause = f"no other manager of its swarm {cluster_id} has a quorum ({swarms.describe_states(others)})"
-        raise Refused(f"remove {name}", cause, "Nothing was changed")
-    return manager
+    if manager:
+        return manager
+    own_view = infos.get(leaving, HostInfo()).quorum
+    if own_view and own_view.managers == 1:
+        remedy = "Add another manager to the inventory, and let it join: ansible-playbook quorate.swarm.bootstrap"
+    elif own_view:
+        remedy = "Include another of its managers in the run"
+    else:
+        remedy = f"Restore the quorum first. To see how: {CHECK_HEALTH.command}"
+    cause = f"no other manager of its swarm {cluster_id} has a quorum ({swarms.describe_states(others)})"
+    raise Refused(f"remove {name}", cause, f"Nothing was changed. {remedy}")
 
 
 def _require_removable(node: Node, view: HostInfo, host: str, *, force: bool) -> None:
@@ -254,21 +277,22 @@ def _require_removable(node: Node, view: HostInfo, host: str, *, force: bool) ->
         node_changes.require_quorum_without(attempted, view.nodes, [node])
     if node.state == "ready" and not host and not force:
         cause = "it is ready, but matches no reachable host, so its containers would keep running"
-        raise Refused(attempted, cause, "Add its host to the inventory, shut the host down, or set remove_node_force")
+        remedy = (
+            "Add its host to the inventory, or shut the host down. To remove it anyway, add -e remove_node_force=true"
+        )
+        raise Refused(attempted, cause, remedy)
 
 
-def _intent(name: str, removal: RemovalPlan, infos: HostInfos) -> str:
-    steps = []
-    if removal.drain:
-        steps.append("drained")
-    if removal.demote:
-        steps.append("demoted")
+def _intent(removal: RemovalPlan, infos: HostInfos) -> str:
+    sentences = [f"{removal.name} will be removed from swarm {removal.cluster_id}."]
+    steps = [step for step, nodes in (("drained", removal.drain), ("demoted", removal.demote)) if nodes]
+    if steps:
+        sentences.append(f"It will be {' and '.join(steps)} first.")
     if removal.host:
-        steps.append(f"its host {removal.host} ({infos[removal.host].why}) told to leave")
+        sentences.append(f"Its host will leave the swarm ({infos[removal.host].why}).")
     else:
-        steps.append("its unreachable host left unchanged")
-    summary = f"{name} will be removed from swarm {removal.cluster_id} by {removal.through}"
-    return f"{summary}: {', '.join(steps)}, and its entry removed."
+        sentences.append("Its host cannot be reached, and will not be changed.")
+    return " ".join(sentences)
 
 
 def expected_applications(play: Play) -> Expected:

@@ -13,10 +13,11 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import announcements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.schedule import ScheduleOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.installed import (
     InstalledSchedule,
     installed_schedules,
@@ -103,6 +104,7 @@ class TrialPlan(Plan):
 @dataclasses.dataclass(kw_only=True)
 class SchedulePlan(Plan):
     steps: dict[str, ScheduleStep] = dataclasses.field(default_factory=dict)
+    verdicts: dict[str, str] = dataclasses.field(default_factory=dict)  #: by host, for when its step has succeeded
 
 
 @dataclasses.dataclass(frozen=True)
@@ -186,13 +188,26 @@ def plan(play: Play) -> SchedulePlan:
             lines += _check_replaced(options, host, has_moved=bool(former and not former.stat.exists))
             if play.outcome("tried", _Tried, host.name).read_as(_Tried).has_data_repository:
                 lines += _unused_repository(options, host)
-            result.lines += [prefixed(f"{host.name}: ", line) for line in lines]
+            of_host = (prefixed(f"{host.name}: ", line) for line in lines)
+            result.lines += announcements(of_host, is_check_mode=play.check)
+            result.verdicts[host.name] = f"The schedule is installed on {host.name}: {lines[0]}."
+        elif host.has_timer or _replaced(options, host):
+            result.verdicts[host.name] = f"The schedule {options.name} was removed from {host.name}."
+        else:
+            result.verdicts[host.name] = f"{host.name} has no schedule {options.name}."
         if host.has_systemd and host.has_timer and step.units is None:
             step.removes.append("timer")
         if host.has_cron and step.job is None:
             step.removes.append("job")
         result.steps[host.name] = step
     return result
+
+
+@PLANNER.phase(required=["__schedule_plan"], scope=Scope.HOST)
+def host_report(play: Play) -> Plan:
+    """Give the verdict for a host whose tasks have succeeded."""
+    (host,) = play.hosts
+    return Plan(verdict=[] if play.check else [play.required("plan", SchedulePlan).verdicts[host]])
 
 
 def _control_hosts(play: Play) -> t.Iterator[_ControlHost]:
@@ -238,7 +253,7 @@ def _installation(options: ScheduleOptions, host: _ControlHost) -> tuple[Schedul
     defaults = ScheduleOptions()
     ignored = [f"schedule_{name}" for name in unused if getattr(options, name) != getattr(defaults, name)]
     if ignored:
-        lines.append(warning(f"{runner} will ignore {', '.join(ignored)}; see schedule_method"))
+        lines.append(warning(f"{runner} will ignore {', '.join(ignored)}. Remove that, or change schedule_method"))
     return step, lines
 
 
@@ -251,7 +266,7 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
     return [
         warning(
             f"swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
-            "will store them for this inventory. To add one, repeat your arguments with: ansible-playbook quorate.swarm.schedule "
+            "will store them for this inventory. To add one, repeat this command with "
             f"-e schedule_playbook={_BACKUP_DATA} -e schedule_name={options.name}-data"
         )
     ]
@@ -305,14 +320,17 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
         yield f"there is no inventory {inventory or '(it is not given)'} on {host.name}", remedy
     if not re.fullmatch(r"/.+|[a-z0-9_]+[.][a-z0-9_]+[.][a-z0-9_]+", options.playbook):
         cause = "it is neither the full name of a playbook, such as quorate.swarm.backup, nor an absolute path"
-        yield cause, "Set schedule_playbook"
+        yield cause, "Correct schedule_playbook"
     if not re.fullmatch(r"[a-z_][a-z0-9_.-]*[$]?", options.user):
-        yield f"{options.user} is not a valid user name", "Set schedule_user"
+        yield f"{options.user} is not a valid user name", "Correct schedule_user"
     for unit in options.on_failure:
         if not re.fullmatch(r"[A-Za-z0-9@%:_.-]+[.][a-z]+", unit):
-            yield f"{unit} is not a valid unit name, such as notify@%n.service", "Set schedule_on_failure"
+            yield f"{unit} is not a valid unit name, such as notify@%n.service", "Correct schedule_on_failure"
     if any(re.search(r"swarm_heartbeat_url\W+https?:", str(argument)) for argument in options.arguments):
-        yield "all users could read swarm_heartbeat_url in schedule_arguments", "Pass it in a file, with -e @FILE"
+        yield (
+            "all users could read swarm_heartbeat_url in schedule_arguments",
+            "Pass it in a file that others cannot read, with -e @FILE in schedule_arguments",
+        )
     for word in (*_command(options, host), *_environment(options), options.directory, options.environment_file):
         if not word.isprintable():
             yield f"{word!r} contains a control character", "Remove line breaks and other control characters"
@@ -325,11 +343,11 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
             yield f"schedule_{name} is negative", "Set it to a number of seconds"
     if by_cron:
         if not CRONTAB.fullmatch(options.cron):
-            yield f"{options.cron!r} is not a five-field cron expression", "Set schedule_cron, such as 0 2 * * *"
+            yield f"{options.cron!r} is not a five-field cron expression", "Set schedule_cron to one, such as 0 2 * * *"
     elif not host.has_systemd:
-        yield f"systemd does not run on {host.name}", "Set schedule_method to cron"
+        yield f"systemd does not run on {host.name}", "To use cron, add -e schedule_method=cron"
     elif host.calendar.rc != 0:
-        yield (host.calendar.stderr or host.calendar.msg).strip(), "Set schedule_calendar"
+        yield (host.calendar.stderr or host.calendar.msg).strip(), "Correct schedule_calendar"
 
 
 def _lock(options: ScheduleOptions) -> str:

@@ -185,5 +185,5 @@ def _require_usable(repository: Repository) -> None:
     points = Path(repository.local_path, POINTS).absolute()
     nearest = nearest_existing(points)
     if not os.path.isdir(nearest) or not os.access(nearest, os.W_OK | os.X_OK):
-        remedy = f"Make schedule_user the owner of the directory {repository.local_path}"
+        remedy = f"Make that user the owner of the directory {repository.local_path}"
         raise Refused(attempted, f"this user cannot write in {nearest}", remedy)

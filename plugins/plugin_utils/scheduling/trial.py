@@ -90,7 +90,9 @@ class ScheduleTrial:
             return [f"{self.user} can load {self.playbook} and the inventory. {unchecked}"]
         if run.rc != 0:
             error = _error_of(run)
-            remedy = next(text for pattern, text in _REMEDIES.items() if re.search(pattern, error, re.IGNORECASE))
+            # An encrypted file of variables ends as "No inventory was parsed". Only a warning names the cause.
+            signs = " ".join([error, *re.findall(r"no\s+vault\s+secrets", run.output)])
+            remedy = next(text for pattern, text in _REMEDIES.items() if re.search(pattern, signs, re.IGNORECASE))
             raise self._refusal(error, remedy, exact_remedy)
         hosts = sorted(PreflightFindings.in_output(run.output), key=lambda findings: findings.host)
         if not hosts:
@@ -126,7 +128,7 @@ class ScheduleTrial:
             yield (
                 warning(
                     f"the ~ in {' and '.join(names)} is another directory for {self.user} than for you, so your own "
-                    f"runs and restores will not see the schedule's recovery points. Use an absolute path, or set schedule_user to {caller}"
+                    f"runs and restores will not see the schedule's recovery points. Use an absolute path, or add -e schedule_user={caller}"
                 )
             )
 
@@ -146,7 +148,7 @@ class ScheduleTrial:
                 raise self._refusal(f"{host_findings.host}: {excerpt(host_findings.problem)}", remedy)
 
     def _refusal(self, cause: str, remedy: str, exact_remedy: str = "") -> Refused:
-        unchanged = "No schedule was changed; -e schedule_trial=false skips the trial"
+        unchanged = "No schedule was changed. To skip the trial, add -e schedule_trial=false"
         if exact_remedy:
             remedy += ". To run Ansible as you do now, repeat this command with the arguments printed above"
         return Refused(

@@ -60,7 +60,7 @@ class HostChoice:
             cause = f"{variable} is '{pattern}', which matches no host" if pattern else f"{variable} is not set"
             raise LookupFailed(
                 f"No hosts matched: {cause}. {self._describe_groups()} Hosts found: {_listed(self._groups['all'])}. "
-                f"Set -e {variable}=HOST."
+                f"Choose one with -e {variable}=HOST."
             )
         return self._within_limit(pattern)
 

@@ -18,7 +18,7 @@
 - name: Build the swarm
   when: not ansible_check_mode
   block:
-    - name: Create the swarm if necessary
+    - name: Create the swarm
       quorate.swarm.swarm_member:
         state: manager
         init: true

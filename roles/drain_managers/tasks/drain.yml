@@ -21,11 +21,19 @@
   vars: &targets
     __drain_managers_targets: "{{ __drain_managers_plan.steps[inventory_hostname] | default([]) }}"
 
-- name: Drain one manager at a time
+- name: Drain the managers through one of them
   quorate.swarm.swarm_node: *drain
   loop: "{{ __drain_managers_targets }}"
   loop_control: *each_node
   vars: *targets
+  register: __drain_managers_drained
+
+- name: Report the drains
+  quorate.swarm.swarm_plan:
+    operation: drain_managers
+    phase: report
+  register: __drain_managers_report
+  run_once: true
 
 - name: Check the applications
   ansible.builtin.include_role:
@@ -37,6 +45,6 @@
 
 - name: Fail when any swarm was not drained
   ansible.builtin.fail:
-    msg: "{{ __drain_managers_plan.left_out | join('\n') }}"
+    msg: "{{ __drain_managers_report.lines | join('\n') }}"
   when: __drain_managers_plan.left_out | length > 0
   run_once: true

@@ -82,7 +82,7 @@
   register: __history_report
   run_once: true
 
-- name: Write the history to history_file
+- name: Write the history to its file
   ansible.builtin.copy:
     content: "{{ __history_report.files[__history_path] }}"
     dest: "{{ __history_path }}"

@@ -41,14 +41,14 @@
         phase: confirmation
       run_once: true
 
-    - name: Drain the node
+    - name: Drain the node through a manager
       quorate.swarm.swarm_node: *drain
       loop: "{{ __remove_node_plan.drain }}"
       loop_control: *each_node
       delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
 
-    - name: Demote the manager
+    - name: Demote the node through another manager
       quorate.swarm.swarm_node:
         node: "{{ __remove_node_node.id }}"
         role: worker

@@ -145,3 +145,8 @@
         user: "{{ lookup('quorate.swarm.setting', 'schedule_user') }}"
         state: absent
       when: "'job' in __schedule_step.removes"
+
+- name: Report the result
+  quorate.swarm.swarm_plan:
+    operation: schedule
+    phase: host_report

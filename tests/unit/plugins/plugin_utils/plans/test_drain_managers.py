@@ -8,8 +8,9 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.drain_managers import plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.drain_managers import plan, report
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, fleet, info, node, play, without
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.applications.test_left_data import Scene
@@ -63,3 +64,13 @@ def test_the_data_of_a_stopped_service_on_a_manager_is_named(visits, warns):
     infos["m1"]["nodes"][0] = node("m1")
     lines = plan(play(infos, nodes=[])).lines
     assert any("WARNING" in line and "db" in line and "move_data" in line for line in lines) is warns
+
+
+def test_the_verdict_tells_drained_from_unchanged_and_failed_managers():
+    planned = plan(play(fleet(), nodes=[]))
+    answers = {"m1": {"changed": True}, "m2": {"changed": False}, "m3": {"failed": True, "msg": "no room"}}
+    items = [{**answer, "item": {"id": f"id-{name}", "name": name}} for name, answer in answers.items()]
+    results = {"plan": {"m1": encode(planned)}, "drained": {"m1": {"failed": True, "results": items}}}
+    assert report(play(fleet(), nodes=[], task_results=results)).verdict == [
+        "m1 was drained. m2 was already drained. m3 could not be drained: see the error above."
+    ]

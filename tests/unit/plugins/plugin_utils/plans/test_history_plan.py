@@ -30,7 +30,7 @@ def test_one_manager_of_each_swarm_is_read_also_without_a_leader() -> None:
 def test_a_swarm_that_nobody_can_read_is_told() -> None:
     found = history.plan(play(fleet(g1=info("g1", "locked", of="green")), **LIVE))
     assert found.unread == ["swarm green: no host can read its log (g1: it is locked (autolock))"]
-    with pytest.raises(Refused, match="Set swarm_archive"):
+    with pytest.raises(Refused, match="add -e swarm_archive=ARCHIVE"):
         history.plan(play({"m1": UNREACHABLE}, **LIVE))
 
 
@@ -95,7 +95,7 @@ def test_each_changed_field_has_a_line() -> None:
         "2026-01-31T02:03:04Z  REMOVED  network  front     or later",
     ]
     assert "2026-01-01T00:00:00Z to 2026-01-31T04:00:00Z and does not record who" in lines[-2]
-    assert lines[-1].endswith("for example with -e bring_back=network/front")
+    assert lines[-1].endswith("quorate.swarm.bring_back -e bring_back=network/front")
 
 
 def test_what_is_left_out_is_told() -> None:

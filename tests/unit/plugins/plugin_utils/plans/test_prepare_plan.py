@@ -62,4 +62,4 @@ def test_an_invalid_secondary_repository_is_named_before_the_first_backup():
     report = prepare.report(play(HOSTS, swarm_data_copies=copies, task_results={"installed": installed}))
     (warning,) = (line for line in report.lines if "WARNING" in line)
     assert "entry 2 of swarm_data_copies" in warning and "keep_dayly" in warning and "hunter2" not in warning
-    assert report.verdict == ["2 of 2 hosts are ready"]
+    assert report.verdict == ["2 of 2 hosts are ready. Nothing had to be installed."]

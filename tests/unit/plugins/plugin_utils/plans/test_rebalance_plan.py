@@ -22,7 +22,7 @@ def test_one_manager_of_each_swarm_rebalances() -> None:
 
 
 def test_services_have_to_be_chosen() -> None:
-    with pytest.raises(Refused, match="stands for all"):
+    with pytest.raises(Refused, match="For all services"):
         rebalance.plan(play(fleet(), **{**CHOICE, "services": []}))
     for choice in ("services", "labels"):
         assert rebalance.plan(play(fleet(), **{**CHOICE, "services": [], choice: ["web"]})).steps
@@ -52,6 +52,16 @@ def moved(**changes: Any) -> dict[str, Any]:
 def test_what_was_done_is_told(services: list[dict[str, Any]], words: str) -> None:
     answer = rebalance.report(play(fleet(), **CHOICE, task_results={"outcome": {"m1": {"services": services}}}))
     assert (answer.lines, answer.failures) == ([f"swarm blue on m1: {words}"], [])
+
+
+def test_the_verdict_names_what_was_moved_or_left_uneven() -> None:
+    services = [moved(), moved(name="api", outcome="even"), moved(name="db", outcome="updating")]
+    answer = rebalance.report(play(fleet(), **CHOICE, task_results={"outcome": {"m1": {"services": services}}}))
+    assert answer.verdict == [
+        "1 service was rebalanced in swarm blue. 1 service was already spread evenly.",
+        "  web rebalanced (m1 3 to 2, w1 0 to 1)",
+        "  db was skipped: it is being updated",
+    ]
 
 
 @pytest.mark.parametrize(

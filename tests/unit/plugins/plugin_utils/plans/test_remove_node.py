@@ -38,12 +38,12 @@ def plan(infos: Infos, name: str, *, force: bool = False) -> dict[str, Any]:
 def test_a_manager_that_can_be_reached_has_to_leave(name: str) -> None:
     decided = plan(fleet(), name)
     assert decided.pop("pending_intent").startswith(
-        "m3 (id-m3) will be removed from swarm blue by m1: drained, demoted, its host"
+        "m3 will be removed from swarm blue. It will be drained and demoted first. Its host will leave"
     )
     assert decided == {
         "shared_volumes": [],
         "engine_is_down": False,
-        **{"through": "m1", "host": "m3", "cluster_id": "blue"},
+        **{"through": "m1", "name": "m3", "host": "m3", "cluster_id": "blue"},
         **{"nodes": [M3], "drain": [M3], "demote": [M3]},
     }
 
@@ -51,8 +51,7 @@ def test_a_manager_that_can_be_reached_has_to_leave(name: str) -> None:
 def test_it_is_said_what_would_be_done() -> None:
     answer = remove_node.plan(play(fleet(w1=info("w1", "worker")), node="w1", drain=True, force=False))
     assert answer.pending_intent == (
-        "w1 (id-w1) will be removed from swarm blue by m1: drained, its host w1 (it is a worker) told to leave, and "
-        "its entry removed."
+        "w1 will be removed from swarm blue. It will be drained first. Its host will leave the swarm (it is a worker)."
     )
 
 
@@ -149,7 +148,7 @@ def test_it_refuses(infos: Infos, words: str) -> None:
 
 def after(nodes: list[dict[str, Any]], now: dict[str, Any], **task_results: dict[str, Any]) -> Play:
     """The play when m3 was told to leave, and the managers have these nodes."""
-    decided = {"through": "m1", "host": "m3", "nodes": [M3]}
+    decided = {"through": "m1", "cluster_id": "blue", "name": "m3", "host": "m3", "nodes": [M3]}
     end = info("m1", nodes=nodes, quorum=QUORUM)
     results = {"plan": {"m1": decided}, "now": {"m3": now}, "end": {"m1": end}, "left": {}, **task_results}
     return play(fleet(), task_results=results, node="m3", drain=True, force=False)
@@ -164,6 +163,7 @@ def test_a_node_that_has_left_is_removed(now: dict[str, Any]) -> None:
     }
     answer = remove_node.report(done)
     assert answer.lines == ["m3 (id-m3) was removed", "2 of 2 managers reachable, 0 may fail"]
+    assert answer.verdict == ["m3 was removed from swarm blue. 2 of 2 managers reachable, 0 may fail."]
 
 
 def test_a_node_that_could_not_leave_gets_back_what_it_had() -> None:
@@ -171,7 +171,7 @@ def test_a_node_that_could_not_leave_gets_back_what_it_had() -> None:
     tried = after(NODES, info("m3", "worker"), left=failed)
     assert remove_node.finish(tried).result_fields()["nodes"] == [M3]
     assert remove_node.report(tried).failures == [
-        "Could not remove m3 (id-m3): Could not leave: the disk is full. It has its previous role and availability."
+        "Could not remove m3: Could not leave: the disk is full. It has its previous role and availability."
     ]
 
 

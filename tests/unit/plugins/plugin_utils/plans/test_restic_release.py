@@ -56,3 +56,13 @@ def test_no_error_quotes_a_secret_of_the_address(login):
     with pytest.raises(Refused) as refusal:
         restic_release.fetch_restic(f"http://{login}", SHA256, "x86_64")
     assert "hunter2" not in str(refusal.value)
+
+
+def test_the_printed_option_gets_the_binary(tmp_path):
+    with pytest.raises(Refused, match="add -e prepare_restic=FILE"):
+        restic_release.fetch_restic("official", "", "x86_64")
+    assert restic_release.fetch_restic(str(tmp_path / "arm64"), "", "x86_64") == b"program"
+    (tmp_path / "arm").write_bytes(PACKED)
+    with pytest.raises(Refused, match="add -e prepare_restic_sha256=CHECKSUM"):
+        restic_release.fetch_restic("official", "", "armv7l")
+    assert restic_release.fetch_restic("official", SHA256, "armv7l") == b"program"

@@ -93,14 +93,17 @@ def test_what_is_there_is_removed() -> None:
 @pytest.mark.parametrize(
     ("options", "words"),
     [
-        ({"systemd": False, "method": "systemd"}, "systemd does not run on m1. Set schedule_method to cron"),
+        (
+            {"systemd": False, "method": "systemd"},
+            "systemd does not run on m1. To use cron, add -e schedule_method=cron",
+        ),
         ({"method": "cron", "cron": "daily"}, "Set schedule_cron"),
         ({"directory": "infra"}, "Set schedule_directory to an absolute path"),
         ({"environment_file": "/a\nb"}, "contains a control character"),
         ({"arguments": ["-e", "swarm_heartbeat_url=https://monitor.example/x"]}, "Pass it in a file"),
         ({"phase": module.trial, "user": "-x"}, "-x is not a valid user name"),
         ({"timeout": -1}, "schedule_timeout is negative"),
-        ({"when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Failed to parse it. Set schedule_calendar"),
+        ({"when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Failed to parse it. Correct schedule_calendar"),
         ({"name": "../evil"}, "../evil is not a valid unit name"),
         ({"inventory": False}, "there is no inventory /etc/quorate/in ventory.yml on m1"),
         ({"playbook": "backup"}, "neither the full name of a playbook"),
@@ -109,7 +112,7 @@ def test_what_is_there_is_removed() -> None:
         ({"arguments": ["a\nExecStart=/bin/evil"]}, "contains a control character"),
         ({"environment": {"A": "b\0"}}, "contains a control character"),
         *(
-            ({"calendar": text, "when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Set schedule_calendar")
+            ({"calendar": text, "when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Correct schedule_calendar")
             for text in ("@daily", "0 2 * *", "0 2 * * * root", "0 2 * * $(x)")
         ),
     ],
@@ -151,7 +154,7 @@ def test_words_of_a_crontab_reach_the_program(word: str) -> None:
 def test_without_systemd_cron_is_used_and_what_it_ignores_is_named():
     assert planned(systemd=False, environment_file="/etc/secrets").lines == [
         "m1: cron will run quorate.swarm.backup at 0 2 * * *",
-        "m1: WARNING: cron will ignore schedule_calendar, schedule_environment_file; see schedule_method",
+        "m1: WARNING: cron will ignore schedule_calendar, schedule_environment_file. Remove that, or change schedule_method",
     ]
 
 

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import persistence
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import (
+    escrow_refusal,
     require_persistent,
     volatile_refusal,
     warn_of_volatile_output,
@@ -85,3 +86,8 @@ def test_nothing_is_stored_where_an_upgrade_would_delete_it(tmp_path, monkeypatc
     (tmp_path / "swarm/MANIFEST.json").touch()
     assert "an upgrade deletes" in str(volatile_refusal(settings, inside))
     assert not volatile_refusal(settings, f"{tmp_path}/swarm-backups")
+
+
+def test_an_escrow_program_is_accepted_in_a_job():
+    assert escrow_refusal(job(swarm_escrow_file="/runner/keys.yml")).remedy.startswith("Use swarm_escrow_program")
+    assert escrow_refusal(job(swarm_escrow_program="/usr/local/bin/escrow")) is None

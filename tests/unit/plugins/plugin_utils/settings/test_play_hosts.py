@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 import yaml
 from ansible.errors import AnsibleLookupError
@@ -64,6 +66,21 @@ def test_the_hosts_are_found(choice, inventory, variables, pattern):
 def test_no_host_is_an_error(choice, inventory, variables, message):
     with pytest.raises(AnsibleLookupError, match=message):
         choice(inventory, variables).members(workers=True)
+
+
+@pytest.mark.parametrize(
+    ("inventory", "value", "choose"),
+    [
+        ("[managers]\nm1\n", "managers", lambda hosts: hosts.members(workers=False)),
+        (TWO_SWARMS, "a", lambda hosts: hosts.members(workers=False)),
+        (USUAL, "m2", lambda hosts: hosts.named_by("verify_backup_host", "")),
+    ],
+)
+def test_the_printed_option_finds_the_hosts(choice, inventory, value, choose):
+    with pytest.raises(AnsibleLookupError) as refused:
+        choose(choice(inventory, {}))
+    (variable,) = re.findall(r"-e (\w+)=(?:GROUP|HOST)", str(refused.value))
+    assert choose(choice(inventory, {variable: value})) == value
 
 
 @pytest.mark.parametrize("host", ["m1", "m1,w1", "web", "localhost"])

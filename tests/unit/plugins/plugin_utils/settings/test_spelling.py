@@ -5,8 +5,12 @@
 
 from __future__ import annotations
 
+import json
+import shlex
+
 import pytest
 from ansible.errors import AnsibleLookupError
+from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
@@ -103,3 +107,23 @@ def test_an_unknown_data_variable_is_only_a_warning_even_with_e(variables, expec
     check_extra_vars(settings)
     warn_of_misspellings(settings, variables)
     assert [expected in warning for warning in warnings] == ([True] if expected else [])
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        (["swarm_data_points=db=1", "swarm_data_points=web=2"], {"swarm_data_points": {"db": "1", "web": "2"}}),
+        (["swarm_data_select=first, second"], {"swarm_data_select": "first, second"}),
+    ],
+)
+def test_the_printed_option_is_accepted(monkeypatch, arguments, expected):
+    def check(given):
+        monkeypatch.setattr("ansible.context.CLIARGS", {"extra_vars": given})
+        extra = json.loads(given[-1]) if given[-1].startswith("{") else parse_kv(given[-1])
+        check_extra_vars(CompatSettings(extra, str, ("restore",), extra))
+        return extra
+
+    with pytest.raises(AnsibleLookupError) as refused:
+        check(arguments)
+    printed = str(refused.value).rpartition(": -e ")[2].rstrip(".").replace("NAME", "swarm_data_select")
+    assert check(shlex.split(printed)) == expected

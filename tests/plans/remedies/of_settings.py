@@ -1,0 +1,52 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The remedies for mistakes in settings and in the choice of hosts. They need Ansible's own parsers."""
+
+from __future__ import annotations
+
+from remedies.listing import no_remedy, tested_by
+
+SETTINGS = "plugin_utils/settings"
+UNIT = "tests/unit/plugins/plugin_utils/settings"
+
+tested_by(
+    f"{UNIT}/test_play_hosts.py::test_the_printed_option_finds_the_hosts",
+    f"{SETTINGS}/play_hosts.py",
+    "=GROUP",
+    "=HOST",
+)
+tested_by(
+    f"{UNIT}/test_spelling.py::test_an_extra_variable_is_an_error_unless_it_is_intended",
+    f"{SETTINGS}/spelling.py",
+    "If it is your own",
+)
+tested_by(
+    f"{UNIT}/test_spelling.py::test_the_printed_option_is_accepted",
+    f"{SETTINGS}/spelling.py",
+    "Combine them",
+    "Quote the value",
+)
+tested_by(
+    "tests/playbooks/test_own_settings.py::test_a_wrappers_default_ranks_between_ours_and_every_other_source",
+    f"{SETTINGS}/hidden_values.py",
+    "If the variable is your own",
+)
+tested_by(
+    f"{UNIT}/test_persistence.py::test_an_escrow_program_is_accepted_in_a_job",
+    f"{SETTINGS}/persistence.py",
+    "Use swarm_escrow_program instead",
+)
+no_remedy("a list of names", f"{SETTINGS}/module_options.py", " bring_back ")
+no_remedy("a list of names", f"{SETTINGS}/resolver.py", "swarm_archive_restic swarm_copies")
+no_remedy("a list of names", f"{SETTINGS}/specs.py", "ansible_host health_reboot_command")
+no_remedy(
+    "a list of names",
+    f"{SETTINGS}/swarm_settings.py",
+    "backup_data_give_up swarm_data_exclude",
+    "swarm_data_images swarm_data_select",
+    "backup_keep backup_settle_timeout",
+    "swarm_backup_directory swarm_engine_service",
+)
+no_remedy("a part of every command", "plugin_utils/runtime/printed_commands.py", "ansible-playbook quorate.swarm.")
+no_remedy("a part of every command", "plugin_utils/runtime/yaml_text.py", "-e {}")

@@ -12,6 +12,7 @@ import contextlib
 import copy
 import dataclasses
 import errno
+import functools
 import io
 import json
 import os
@@ -26,9 +27,10 @@ from pathlib import Path
 from ..errors import CopyFailed, Refused, SwarmError
 from ..host.children import ending_with_parent
 from ..host.files import sha256_of
-from ..host.time_limit import Observer, TimeLimit
+from ..host.time_limit import Observer, TimeLimit, Traffic
 from ..parsing.destinations import parse_repository, without_credentials
 from ..wait import wait_for
+from .lasting_errors import denied_file, recurring_error, rejected_access
 from .proof import rejects_index, says_no_repository, suspects_index, unread_locks
 from .restic_cache import drop_rejected_files
 from .vanished_files import only_vanished
@@ -60,8 +62,8 @@ _IDS_AT_ONCE = 2000
 _STACK_FRAME = re.compile(r"^\S+\n\t\S+\.(?:go|s):\d+.*$|\\n[^\s\\]+\\n\\t[^\s\\]+\.(?:go|s):\d+", re.MULTILINE)
 #: restic prints this before it reports a signal.
 _ERASE_LINE = "\x1b[2K"
-#: A failed request for the file config. Since 0.18, restic retries even a wrong secret or a missing bucket for minutes.
-_RETRIED_OPENING = re.compile(r"<config/\w*>.* returned error, retrying after \S+: (.*)")
+#: Bytes at the end of the messages of a running restic in which a lasting error is looked for.
+_TAIL = 16 << 10
 #: Names of variables whose values nobody may see, such as `AWS_SECRET_ACCESS_KEY`.
 _SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
 _ID = re.compile(r"[0-9a-f]{64}")
@@ -153,10 +155,9 @@ def _timed_out(verb: str, status: int, stderr: str, cause: str, environment: t.M
     text = masked(stderr, environment)
     setting = "stall_timeout" if "progress" in cause else "timeout"
     remedy = f"Check that the backend answers without prompting, or raise {setting}"
-    retried = [error for error in _RETRIED_OPENING.findall(stderr) if "context canceled" not in error]
-    if retried and "operation successful after" not in stderr:
-        text = f"restic kept retrying this error: {masked(retried[-1], environment)}"
-        remedy = "Check the address, that the bucket exists, and the credentials"
+    if recurring := recurring_error(stderr):
+        text = masked(recurring.cause, environment)
+        remedy = recurring.remedy
     if status == -signal.SIGKILL:
         remedy += ". restic had to be killed; to remove any lock that it has left, run: restic unlock"
     return CopyFailed(f"run restic {verb}", f"{cause}: {text[-800:]}" if text else cause, remedy, timed_out=True)
@@ -218,7 +219,8 @@ class ResticProgram:
     """restic with the environment of one repository.
 
     Each command gets `options`. It may take `timeout` seconds, and `stall` seconds without progress unless that is 0.
-    `index_repair` says how to rebuild the index of this repository, for the errors that call for it.
+    `index_repair` says how to rebuild the index of this repository, for the errors that call for it. `directories` are the
+    local ones that belong together with it, and must have the same owner.
     """
 
     def __init__(
@@ -229,12 +231,15 @@ class ResticProgram:
         options: t.Sequence[str] = (),
         stall: float = 0,
         index_repair: str = "",
+        directories: t.Sequence[str] = (),
     ) -> None:
         self._environment = dict(environment)
         self._timeout = timeout
         self._options = options
         self._stall = stall
         self._index_repair = index_repair
+        address = environment.get("RESTIC_REPOSITORY", "").replace("local:", "", 1)
+        self._directories = directories or ([address] if os.path.isabs(address) else [])
         self._observe: Observer | None = None
 
     def with_timeout(self, seconds: float) -> ResticProgram:
@@ -389,14 +394,17 @@ class ResticProgram:
         self, command: t.Sequence[str], directory: Path | None, output: t.IO[bytes] | None, source: t.IO[bytes] | None
     ) -> str:
         with tempfile.TemporaryFile() as errors, self._start(command, source, errors, directory) as process:
+            observe = functools.partial(self._watch, command[0], errors)
             # restic removes its lock on SIGINT.
-            with TimeLimit(process, self._timeout, self._stall, self._observe) as limit:
+            with TimeLimit(process, self._timeout, self._stall, observe) as limit:
                 pipe = t.cast(io.BufferedReader, process.stdout)
                 checksum = sha256_of(iter(lambda: pipe.read1(1 << 20), b""), output)  # each chunk as it arrives
                 status = process.wait()
             errors.seek(0)
             stderr = errors.read().decode(errors="replace")
         drop_rejected_files(_on_one_line(stderr), self._environment)
+        if status or command[0] == "snapshots":  # that command skips what it cannot read
+            self._raise_lasting_error(command[0], stderr)
         if limit.has_expired:
             raise _timed_out(command[0], status, stderr, limit.problem, self._environment)
         if status:
@@ -410,6 +418,18 @@ class ResticProgram:
                 output.truncate()
             raise error
         return checksum
+
+    def _watch(self, verb: str, errors: t.IO[bytes], traffic: Traffic) -> None:
+        """Observe a running restic. Raises SwarmError to end it."""
+        with contextlib.suppress(OSError, ValueError):  # it has ended meanwhile, and the file is closed
+            start = max(0, os.fstat(errors.fileno()).st_size - _TAIL)
+            self._raise_lasting_error(verb, os.pread(errors.fileno(), _TAIL, start).decode(errors="replace"))
+        if self._observe:
+            self._observe(traffic)
+
+    def _raise_lasting_error(self, verb: str, stderr: str) -> None:
+        if lasting := denied_file(stderr, self._directories) or rejected_access(stderr):
+            raise CopyFailed(f"run restic {verb}", masked(lasting.cause, self._environment), lasting.remedy)
 
     def _start(
         self, command: t.Sequence[str], source: t.IO[bytes] | None, stderr: t.IO[bytes], directory: Path | None

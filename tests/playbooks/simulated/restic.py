@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import c
 class Restic:
     """What the catalog uses of ResticProgram. The address of the repository is C(local:PATH)."""
 
-    def __init__(self, environment, *, timeout=0, options=(), stall=0, index_repair=""):
+    def __init__(self, environment, *, timeout=0, options=(), stall=0, index_repair="", directories=()):
         self.folder = Path(environment["RESTIC_REPOSITORY"].removeprefix("local:"))
         self.key = hashlib.sha256(environment["RESTIC_PASSWORD"].encode()).hexdigest()
         self.environment = environment

@@ -189,9 +189,15 @@ class Repository:
 
     @functools.cached_property
     def node_password(self) -> str:
-        """The password of VOLUMES. The cost of scrypt is restic's own minimum."""
+        """The password of VOLUMES. The cost of scrypt is restic's own minimum. Raises Refused."""
         secret = self.password.encode()
-        return hashlib.scrypt(secret, salt=b"quorate.swarm volumes", n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
+        try:
+            key = hashlib.scrypt(secret, salt=b"quorate.swarm volumes", n=32768, r=8, p=1, maxmem=64 << 20, dklen=32)
+        except ValueError as error:
+            cause = f"the controller's OpenSSL refuses scrypt, as it does in FIPS mode ({error})"
+            remedy = "Use a controller without FIPS mode for application data. quorate.swarm.backup needs no scrypt"
+            raise Refused(f"use {self.variable}", cause, remedy) from None
+        return key.hex()
 
     @property
     def controller_environment(self) -> dict[str, str]:
@@ -237,8 +243,14 @@ class Repository:
         self, environment: t.Mapping[str, str], options: t.Sequence[str], index_repair: str = ""
     ) -> ResticProgram:
         timeout = math.inf if self.stall_timeout else self.timeout
+        directories = [os.path.join(self.local_path, part) for part in (POINTS, VOLUMES) if self.local_path]
         return ResticProgram(
-            environment, timeout=timeout, options=options, stall=self.stall_timeout, index_repair=index_repair
+            environment,
+            timeout=timeout,
+            options=options,
+            stall=self.stall_timeout,
+            index_repair=index_repair,
+            directories=directories,
         )
 
     def _restic_environment(self, part: str) -> dict[str, str]:

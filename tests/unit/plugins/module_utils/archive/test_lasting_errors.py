@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Errors that restic retries in vain. The messages about local files were recorded from restic 0.14.0 and 0.18.1."""
+
+from __future__ import annotations
+
+import os
+import pwd
+import re
+import subprocess
+import time
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
+from ansible_collections.quorate.swarm.tests.unit.programs import needs
+
+RETRY = "returned error, retrying after 552.330144ms"
+STRANGER = 54321
+
+
+def printing(tmp_path, lines, ending="exec sleep 60", timeout=50):
+    """A restic that prints these errors."""
+    (tmp_path / "errors").write_text("".join(f"{line}\n" for line in lines))
+    (tmp_path / "restic").write_text(f"#!/bin/sh\ncat {tmp_path}/errors >&2\n{ending}\n")
+    (tmp_path / "restic").chmod(0o755)
+    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "RESTIC_REPOSITORY": str(tmp_path)}
+    return ResticProgram(environment, timeout=timeout)
+
+
+@pytest.mark.parametrize(
+    ("request_", "file", "ending"),
+    [
+        (f"Load(<snapshot/35cd78cc0b>, 0, 0) {RETRY}", "snapshots/35cd", "exec sleep 60"),
+        (f"List(lock) {RETRY}", "locks", "exec sleep 60"),
+        ("List(lock) failed", "locks", "exec sleep 60"),
+        ("Load(<snapshot/35cd78cc0b>, 0, 0) failed", "snapshots/35cd", "exit 1"),
+        ("Load(<snapshot/35cd78cc0b>, 0, 0) failed", "snapshots/35cd", "exit 0"),
+    ],
+)
+def test_a_file_of_another_user_is_named_with_its_owner_at_once(tmp_path, request_, file, ending):
+    restic = printing(tmp_path, [f"{request_}: open {tmp_path}/{file}: permission denied"], ending)
+    owner = pwd.getpwuid(os.geteuid()).pw_name
+    began = time.monotonic()
+    with mock.patch("os.geteuid", return_value=STRANGER), pytest.raises(CopyFailed) as error:
+        restic.run(["snapshots"])
+    assert time.monotonic() - began < 30
+    assert f"belongs to {owner}" in error.value.cause and f"chown -R {STRANGER} {tmp_path} #" in error.value.remedy
+    assert "timeout" not in str(error.value)
+
+
+@pytest.mark.parametrize("request_", ["Load(<lock/35cd78cc0b>, 0, 0)", "Remove(<snapshot/35cd78cc0b>)"])
+def test_restic_may_do_without_a_foreign_lock_or_a_removal(tmp_path, request_):
+    line = f"{request_} {RETRY}: open {tmp_path}/file: permission denied"
+    assert printing(tmp_path, [line], "sleep 1.5; echo done").read(["snapshots"]) == b"done\n"
+
+
+def test_rejected_credentials_are_not_waited_for(tmp_path):
+    line = f"Stat(<config/>) {RETRY}: Stat: The Access Key Id you provided does not exist in our records."
+    with pytest.raises(CopyFailed, match="Access Key Id.*credentials") as error:
+        printing(tmp_path, [line] * 5).run(["cat", "config"])
+    assert "did not finish" not in str(error.value)
+
+
+@pytest.mark.parametrize(("retries", "is_slow"), [(1, True), (3, False)])
+def test_a_time_out_blames_only_an_error_that_recurs(tmp_path, retries, is_slow):
+    line = f"Load(<index/35cd78cc0b>, 0, 0) {RETRY}: read /mnt/index/35cd: input/output error"
+    with pytest.raises(CopyFailed) as error:
+        printing(tmp_path, [line] * retries, timeout=1).run(["dump"])
+    assert str(error.value).count("input/output error") == 1
+    assert ("raise timeout" in str(error.value)) == is_slow
+
+
+@needs("restic", "setpriv")
+@pytest.mark.skipif(os.geteuid() != 0, reason="it changes the owner of files")
+def test_the_printed_command_gives_a_repository_back_to_its_user(tmp_path, monkeypatch):
+    repository = Repository.parse({"directory": str(tmp_path), "password": "secret"}).with_cache(tmp_path / "cache")
+    repository.restic(POINTS).run(["init"])
+    repository.restic(POINTS).run(["backup", "--no-cache", __file__])
+    (tmp_path / "volumes").mkdir()
+    (snapshot,) = tmp_path.glob("points/snapshots/*")
+    os.chown(snapshot, STRANGER, STRANGER)
+    start = subprocess.Popen
+    without_privileges = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"]
+    monkeypatch.setattr(subprocess, "Popen", lambda argv, **options: start([*without_privileges, *argv], **options))
+
+    with pytest.raises(CopyFailed, match=f"{snapshot} belongs to {STRANGER}") as error:
+        repository.restic(POINTS).snapshots("--no-lock", "--no-cache")
+    command = re.search("sudo (chown .*)", str(error.value))[1]
+    assert f"{tmp_path}/volumes" in command
+    assert start(["sh", "-c", command]).wait() == 0
+    assert len(repository.restic(POINTS).snapshots("--no-lock", "--no-cache")) == 1

@@ -1,8 +1,11 @@
 ---
 bugfixes:
-  - backup_data, health and all other users of restic - stop at once if a file of a local repository belongs to another user, and name that
-    user. Stop after five attempts if S3 rejects the credentials. A time-out quotes any error that restic kept retrying, instead of
-    advising a longer ``timeout``.
-  - backup_data and all other users of ``swarm_data_repository`` - on a controller in FIPS mode, refuse with that reason instead of
-    failing with an error of OpenSSL.
-  - backup_data, health, verify_backup - no longer say that a service will not return because of a volume that has an older, usable copy.
+  - >-
+    restic repositories - stop at once if a local file belongs to another user, and name that user. Stop after five
+    attempts if S3 rejects the credentials. A time-out quotes any error that restic kept retrying, instead of advising
+    a longer ``timeout``.
+  - >-
+    swarm_data_repository - on a controller in FIPS mode, refuse with that reason instead of an error of OpenSSL.
+  - >-
+    backup_data, health, verify_backup - no longer say that a service will not return because of a volume that has an
+    older, usable copy.

@@ -65,7 +65,7 @@ def test_a_nightly_backup_fits_on_one_screen(site: Site) -> None:
     assert "  NODE  DATA       SIZE  METHOD\n  m1    3 volumes  21 B  3 paused\n" in text
     assert [line for line in lines if re.search("kipped|its password|sheet|app00", line)] == []
     assert "  15 of 17 services would return" in text and "WARNING: fresh will not return" in text
-    assert f"] Finished.\nswarm {RED}: complete recovery point " in text
+    assert "] Finished.\nThe swarm was backed up as the complete recovery point " in text
     assert lines[-1].endswith(" quorate.swarm.list_backups")
 
 
@@ -83,7 +83,7 @@ def test_verbosity_shows_every_volume_and_reminder(site: Site) -> None:
 def test_reports_end_with_their_verdict_and_problems(site: Site) -> None:
     options = sixteen_services(site)
     site.add_recovery_point(options)
-    assert screen(site.play("list_backups", **options))[-1] == "Found 1 recovery point and 0 archives"
+    assert screen(site.play("list_backups", **options))[-1] == "Found 1 recovery point and 0 archives."
 
     lines = screen(site.play("health", "health_fault_tolerance=2", **options), status=2)
     before, dummy, ending = "\n".join(lines).partition("] Failed.\n")
@@ -93,7 +93,7 @@ def test_reports_end_with_their_verdict_and_problems(site: Site) -> None:
 
     site.world.hosts["w1"]["unreachable"] = "it is off"
     ending = "\n".join(screen(site.play("backup_data", **options), status=2)).partition("] Failed.\n")[2]
-    assert ending.startswith(f"swarm {RED}: INCOMPLETE recovery point")
+    assert ending.startswith("The swarm was backed up only in part, as the INCOMPLETE recovery point")
     assert "w1" in ending.partition("\nERROR: ")[2] and "list_backups" not in ending
 
 

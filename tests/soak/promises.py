@@ -17,7 +17,9 @@ from soak.services import PUBLISHED_PORT, Intent, Json, Service
 from soak.state import State, digest
 
 _COMPLAINT = re.compile(r"\b(WARNING|ERROR|FAILED)\b")
-_FORECAST = re.compile(r"WARNING(?: recovery_gap|: \S+ (?:will not return|returns with older data):).*")
+_FORECAST = re.compile(
+    r"WARNING(?: recovery_gap|: \S+ (?:will not return|returns with older data|would get older data):).*"
+)
 _CRASH = re.compile(
     r"Traceback|MODULE FAILURE|Unexpected Exception|Module failed: (?:'|\w+Error)|is undefined|has no attribute"
     r"|Unsupported parameters|Error while resolving|Finalization of task args"

@@ -116,7 +116,7 @@ class TarStream(FileReader):
             raise MissingLibrary(
                 f"read the archive {self.path}",
                 "it is compressed with zstd, which is not installed",
-                "Install zstd, or run quorate.swarm.prepare with -e prepare_programs=zstd",
+                "Install zstd: ansible-playbook quorate.swarm.prepare -e prepare_programs=zstd",
             )
         # run_command() waits for the end.
         self._program = subprocess.Popen(  # pylint: disable=ansible-bad-function

@@ -49,7 +49,12 @@ def report_copies(cluster_id: str, outcome: Outcome[CopiedPoints], summary: Plan
             # Retention usually does the same in every repository.
             is_repeated = line in summary.lines and line.startswith(("Removed", "Kept"))
             labelled = prefixed(f"copy {label}: ", line)
-            summary.lines.append(detail(labelled) if is_repeated else labelled)
+            is_in_verdict = not copy.removed and line.startswith(("Copied and checked", "Nothing was missing"))
+            summary.lines.append(detail(labelled) if is_repeated or is_in_verdict else labelled)
+        if not check:
+            summary.verdict.append(
+                f"  The secondary repository {label} is {'NOT ' if copy.problems else ''}up to date."
+            )
         if copy.problems:
             summary.failures.append(f"swarm {cluster_id}: the copy {label} FAILED. {' '.join(copy.problems)}")
     return [CopyStats(cluster_id, copy.place.label, not copy.problems, copy.copied) for copy in copies]

@@ -7,9 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import hashlib
-import typing as t
-
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail
 
 
 @dataclasses.dataclass(frozen=True)
@@ -20,11 +17,6 @@ class Reminder:
     @property
     def fingerprint(self) -> str:
         return hashlib.sha256(self.text.encode(errors="replace")).hexdigest()[:16]
-
-
-def reminder_lines(reminders: t.Sequence[Reminder]) -> list[str]:
-    """Only -v shows the reminders that are known."""
-    return [detail(reminder.text) if reminder.is_known else reminder.text for reminder in reminders]
 
 
 def is_sheet_line(line: str) -> bool:

@@ -29,7 +29,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.point_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.reminders import (
     Reminder,
     is_sheet_line,
-    reminder_lines,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import password_line, unlock_key_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import SwarmFacts, facts_of
@@ -74,7 +73,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
     warning,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup_data import BackupDataOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import LIST_BACKUPS, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, LIST_BACKUPS, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     describe_states,
@@ -182,9 +181,9 @@ def plan(play: Play) -> BackupDataPlan:
         if refusal := overlap(run, play.infos, "back up data"):
             raise refusal
         causes = "; ".join(problems.values()) or describe_states(play.infos)
-        raise Refused("back up data", f"no swarm can be used ({causes})", "Run quorate.swarm.health")
+        raise Refused("back up data", f"no swarm can be used ({causes})", f"To find out why: {CHECK_HEALTH.command}")
     if all(point.selects_nothing for point in points):
-        remedy = f"Add the label {BACKUP}=true to services, or set swarm_data_select, as in -e swarm_data_select=all"
+        remedy = f"Give services the label {BACKUP}=true. Or, to back up all volumes, add -e swarm_data_select=all"
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
         labels = [note for point in points for note in label_notes(point.selection.swarm)]
         reasons = "; ".join([*_unmatched(points), *labels, *skipped])
@@ -259,16 +258,22 @@ def _reminders(play: Play, new: NewPoint) -> list[Reminder]:
     return [dataclasses.replace(reminder, is_known=reminder.fingerprint in known) for reminder in reminders]
 
 
-def _reminder_lines(play: Play, new: NewPoint) -> list[str]:
+def _report_reminders(play: Play, new: NewPoint, summary: Plan) -> None:
+    """Say what a restore needs. The verdict has only what the previous backup has not said."""
     stored = play.outcome("stored", StoredPoint, new.manager).value
     reminders = _reminders(play, new) if stored else []
     # The sheet is where it was if the line on the password, which names the repository, is unchanged.
     is_routine = bool(reminders) and reminders[-1].is_known
-    if stored and stored.sheet_line:
-        reminders.append(Reminder(stored.sheet_line, is_routine and is_sheet_line(stored.sheet_line)))
+    if stored and is_sheet_line(stored.sheet_line):
+        reminders.append(Reminder(stored.sheet_line, is_routine))
+    elif stored and stored.sheet_line:
+        summary.lines.append(stored.sheet_line)
     if not play.check:
         reminders += copy_reminders(play.outcome("copied", CopiedPoints, new.manager), is_routine=is_routine)
-    return reminder_lines(reminders)
+    for reminder in reminders:
+        summary.lines.append(detail(reminder.text))
+        if not (reminder.is_known or play.is_verbose):
+            summary.verdict.append(f"  {reminder.text}")
 
 
 def expected_applications(play: Play) -> Expected:
@@ -315,12 +320,13 @@ def report(play: Play) -> BackupDataReport:
             stats.append(_report_point(play, point, summary))
             copied = play.outcome("copied", CopiedPoints, point.manager)
             copies += report_copies(point.cluster_id, copied, summary, check=play.check)
-            summary.lines += _reminder_lines(play, point)
+            _report_reminders(play, point, summary)
             has_failed = len(summary.failures) > earlier_failures or point.cluster_id in checked.broken
             if not has_failed and set(unmatched).isdisjoint(_unmatched([point])):
                 summary.good_hosts += point.selection.swarm.swarm.infos
     for cluster_id, problem in problems.items():
         summary.failures.append(f"swarm {cluster_id}: FAILED: {problem}")
+        summary.verdict.append(_not_backed_up(play, cluster_id))
         stats.append(PointStats(cluster_id, "", complete=False))
     swarms = {swarm.cluster_id: swarm for swarm in swarms_of(play.infos)}
     for host, problem in strays(play.infos, swarms.values()).items():
@@ -337,6 +343,10 @@ def report(play: Play) -> BackupDataReport:
         stored = play.outcome("stored", StoredPoint, swarm.host or "").value
         summary.add_metrics(play.for_hosts(swarm.infos).shared, _metrics(of_swarm, stored, copies, play.now))
     return summary
+
+
+def _not_backed_up(play: Play, cluster_id: str) -> str:
+    return f"Swarm {cluster_id} {'would NOT be' if play.check else 'was NOT'} backed up."
 
 
 def _unmatched_give_up(points: t.Sequence[NewPoint]) -> list[str]:
@@ -369,13 +379,16 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     if outcome.value is None:
         cause = play.outcome("opened", object, new.manager).cause or outcome.cause
         summary.failures.append(f"{subject}: FAILED, no recovery point was stored: {cause}.")
+        summary.verdict.append(_not_backed_up(play, new.cluster_id))
         return PointStats(new.cluster_id, "", complete=False)
     stored = outcome.value
     point = outcome.value.point
     size = point.size
     paused = max((result.paused for result in results), default=0.0)
     if not play.check:
-        summary.verdict += [f"{subject}: {_name(point)}", f"  {_amounts(size, results)}"]
+        extent = "" if point.is_complete else " only in part,"
+        summary.verdict.append(f"Swarm {new.cluster_id} was backed up{extent} as the {_name(point)}.")
+        summary.verdict.append(f"  {_amounts(size, results)}")
         summary.lines.append(detail(f"{subject}: {_name(point)}: {_amounts(size, results)}"))
         summary.lines += copy_lines(point, lambda copy: copy.source in new.results[copy.node_id].unpaused)
         summary.lines += _image_lines(point)
@@ -383,6 +396,9 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
             summary.lines.append(f"{subject}: the recovery point has the swarm state, but no volume or bind mount")
     opened = _opened_repository(play, new)
     if play.check:
+        summary.verdict.append(
+            f"Swarm {new.cluster_id} would be backed up{'' if point.is_complete else ' only in part'}."
+        )
         summary.lines += image_plan_lines(new)
         summary.lines.append(f"Will {'create' if opened.changed else 'use'} the repository {opened.place.label}")
     elif opened.changed:

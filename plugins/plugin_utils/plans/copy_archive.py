@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import dataclasses
+import posixpath
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import CopyDestination, copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import (
@@ -17,9 +19,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcome
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.copy_archive import CopyArchiveOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 _ATTEMPTED = "copy an archive"
@@ -44,18 +48,35 @@ def plan(play: Play) -> CopyPlan:
     for host in play.hosts:
         result.copies[host] = copy_plan(play.adopt_settings([host], must_agree=False))
         if not result.copies[host]:
-            raise Refused(_ATTEMPTED, "no destination is configured", f"Set swarm_copies for {host}")
+            raise Refused(
+                _ATTEMPTED,
+                "no destination is configured",
+                f"Set swarm_copies for {host} in the inventory, or add -e swarm_copies=DIRECTORY for one on the controller",
+            )
     result.steps = _archives(play)
     for host, archive in result.steps.items():
         targets = " and ".join(copy.target for copy in result.copies[host])
-        result.lines.append(f"Will copy {archive} from {host} to {targets}")
+        result.lines.append(detail(f"Will copy {archive} from {host} to {targets}"))
     return result
 
 
 @PLANNER.phase(required=["__copy_archive_info", "__swarm_copies_taken", "__swarm_copies_made"])
 def report(play: Play) -> CopyReport:
     """Report the outcome of each copy."""
-    return _report(play, _archives(play))
+    archives = _archives(play)
+    result = _report(play, archives)
+    for host, copies in result.steps.items():
+        made = sum(not copy.problem for copy in copies)
+        verb = "would be" if play.check else "was"
+        result.verdict.append(
+            f"The archive of {host} {verb} copied to {made} of {counted(len(copies), 'destination')}."
+        )
+        result.verdict.append(f"  Archive: {posixpath.basename(archives[host])}")
+        result.verdict += [f"  {'FAILED' if copy.problem else 'ok':<6}  {copy.target}" for copy in copies]
+        if made < len(copies):
+            command = f"ansible-playbook quorate.swarm.copy_archive {as_options({'copy_archive_host': host})}"
+            result.closing_warnings.append(to_do(f"correct the error, and copy the archive again: {command}"))
+    return result
 
 
 @PLANNER.phase(scope=Scope.DELEGATING_HOST)
@@ -70,7 +91,7 @@ def delegated_plan(play: Play) -> CopyPlan:
 def delegated_report(play: Play) -> CopyReport:
     """Report for the entry point `copies`."""
     result = _report(play, dict.fromkeys(play.hosts, play.options_for(CopyArchiveOptions).archive))
-    result.lines += result.problems
+    result.lines = [*map(str, result.lines), *result.problems]  # it has no verdict, so every line is printed
     return result
 
 
@@ -82,11 +103,13 @@ def _archives(play: Play) -> dict[str, str]:
             raise Refused(_ATTEMPTED, f"{host}: {outcome.cause}")
         if not outcome.value.archives:
             directory = play.for_host(host).shared.swarm_backup_directory
-            remedy = "Run quorate.swarm.backup first, or set swarm_backup_directory or copy_archive_archive"
+            remedy = "If another manager has it, add -e copy_archive_host=HOST. To make one: ansible-playbook quorate.swarm.backup"
             raise Refused(_ATTEMPTED, f"no archive was found in {directory} on {host}", remedy)
         archive = outcome.value.archives[0]
         if not archive.good:
-            raise Refused(_ATTEMPTED, archive.problem or "", "Select another archive with copy_archive_archive")
+            raise Refused(
+                _ATTEMPTED, archive.problem or "", "To copy another archive, add -e copy_archive_archive=PATH"
+            )
         paths[host] = archive.path
     return paths
 
@@ -99,7 +122,7 @@ def _report(play: Play, archives: dict[str, str]) -> CopyReport:
         item for host in archives for item in other_series_of_copies(play.for_host(host), host).items()
     )
     return CopyReport(
-        lines=[f"{verb} to {copy.target}" for copy in copies if not copy.problem] + notes,
+        lines=[detail(f"{verb} to {copy.target}") for copy in copies if not copy.problem] + notes,
         steps=results,
         problems=[printable(copy.problem) for copy in copies if copy.problem],
     )

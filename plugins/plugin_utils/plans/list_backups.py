@@ -173,7 +173,9 @@ def report(play: Play) -> BackupList:
         found.failures = unread
     points = {(point["cluster_id"], point["id"]) for point in found.points}
     archives = {archive["name"] for archive in found.archives}
-    found.verdict = [f"Found {counted(len(points), 'recovery point')} and {counted(len(archives), 'archive')}"]
+    found.verdict = [f"Found {counted(len(points), 'recovery point')} and {counted(len(archives), 'archive')}."]
+    if unread_places := {source.place for source in found.unread}:
+        found.verdict.append(f"  The list may be incomplete: {counted(len(unread_places), 'place')} could not be read.")
     found.stats = {"archives": found.archives, "points": found.points, "unread": found.unread}
     return found
 

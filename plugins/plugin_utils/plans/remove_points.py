@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RemovedPoints
@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.ov
     RepositoryOverview,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists import point_lines
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.remove_points import RemovePointsOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
@@ -57,9 +57,10 @@ def plan(play: Play) -> Plan:
         lines = [*point_lines(repository.name, repository.points), *warnings]
         if preview.undo:
             lines.append(f"The data from before these restores in place is kept too: {', '.join(preview.undo)}")
+        verdict = [f"Nothing was removed. {repository.name} has {counted(len(repository.points), 'recovery point')}."]
         if repository.points:
-            lines.append("To see the plan for removing some, add -e remove_points_ids=ID,ID")
-        return Plan(lines=lines, stats=_stats([], repository.points))
+            verdict.append("To see the plan for removing some, add -e remove_points_ids=ID,ID")
+        return Plan(lines=lines, verdict=verdict, stats=_stats([], repository.points))
     doomed = [point for point in preview.points if point.id in preview.removed]
     lines = [f"Will remove recovery point {point} of swarm {point.cluster_id}" for point in doomed]
     lines += [f"Will remove the data of {point_id}, which has no manifest" for point_id in _without_manifest(preview)]
@@ -84,11 +85,13 @@ def plan(play: Play) -> Plan:
 def summary(play: Play) -> Plan:
     result = play.required("removed", RemovedPoints)
     repository = _repository(play)
-    lines = [f"Removed recovery point {identifier}" for identifier in result.removed]
+    lines = [detail(f"Removed recovery point {identifier}") for identifier in result.removed]
     lines += [*_absent(begin(play).ids, result), *result.lines]
     remaining = _remaining(repository, result)
-    lines.append(f"The repository {repository.name} now has {counted(len(remaining), 'recovery point')}")
-    return Plan(lines=lines, stats=_stats(result.removed, remaining))
+    rest = f"The repository {repository.name} now has {counted(len(remaining), 'recovery point')}"
+    lines.append(detail(rest))
+    removal = f"Removed {abridged(result.removed)}." if result.removed else "No recovery point was removed."
+    return Plan(lines=lines, verdict=[f"{removal} {rest}."], stats=_stats(result.removed, remaining))
 
 
 def _repository(play: Play) -> RepositoryOverview:

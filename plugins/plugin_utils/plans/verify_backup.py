@@ -42,6 +42,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics_place
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
     Severity,
     detail,
+    to_do,
     with_brief,
     with_severity,
 )
@@ -182,7 +183,11 @@ def _select(
     selected = [path for archives in by_swarm.values() for path in archives[:limit]]
     if not selected:
         cause = f"no archive was found in {listing.place} on {archive_on or host}"
-        raise Refused("verify archives", cause, "Set swarm_backup_directory, swarm_archive_on or swarm_archive")
+        remedy = (
+            "If another host has the archives, add -e swarm_archive_on=HOST (localhost is the controller). "
+            "For another directory, add -e swarm_backup_directory=PATH"
+        )
+        raise Refused("verify archives", cause, remedy)
     return selected
 
 
@@ -234,16 +239,26 @@ def report(play: Play) -> VerifyReport:
     stats = VerifyStats.of([ArchiveStats.of(result, levels[result.host]) for result in results])
     summary = VerifyReport(lines=lines, failures=failures, stats=stats, good=stats.good, level=level, archives=results)
     _add_metrics(summary, play, levels)
-    summary.verdict = [title]
-    summary.next_step = CHECK_HEALTH
-    if points is None:
-        return summary
-    _add_part(summary, play.outcome("part", ReadPart), check=play.check)
-    summary = _with_data(play, summary, points)
-    readiness = _add_readiness(play, summary)
-    summary.good = not summary.failures
-    summary.stats = VerifyStats(summary.good, stats.archives, summary.data, readiness)
+    if points:
+        _add_part(summary, play.outcome("part", ReadPart), check=play.check)
+        summary = _with_data(play, summary, points)
+        readiness = _add_readiness(play, summary)
+        summary.good = not summary.failures
+        summary.stats = VerifyStats(summary.good, stats.archives, summary.data, readiness)
+    _conclude(summary, title, "backup_data" if points else "backup")
     return summary
+
+
+def _conclude(summary: VerifyReport, title: str, playbook: str) -> None:
+    """Begin the verdict with the result, and name the playbook that replaces a bad backup."""
+    result = "The verification passed." if summary.archives or summary.data else "Nothing was verified."
+    summary.verdict[:0] = ["The verification FAILED." if summary.failures else result, f"  {title}"]
+    has_bad_archive = any(archive.info and archive.info.error == BadArchive.kind for archive in summary.archives)
+    lacks_archive = has_bad_archive and not any(archive.good for archive in summary.archives)
+    if lacks_archive or any(copy.result == "failed" for copy in summary.data):
+        remedy = f"unless a newer backup is good, make a new one: ansible-playbook quorate.swarm.{playbook}"
+        summary.closing_warnings.append(to_do(remedy))
+    summary.next_step = CHECK_HEALTH
 
 
 def _add_metrics(summary: VerifyReport, play: Play, levels: t.Mapping[str, str]) -> None:
@@ -267,7 +282,7 @@ def _add_readiness(play: Play, summary: VerifyReport) -> list[Readiness]:
     site = play.shared
     swarms = [readiness.accepting(site.swarm_accepted_findings) for readiness in recorded.value.readiness]
     for readiness in swarms:
-        summary.verdict += [f"swarm {readiness.cluster_id}:"] if len(swarms) > 1 else []
+        summary.verdict += [f"  Swarm {readiness.cluster_id}:"] if len(swarms) > 1 else []
         report_readiness(play, readiness, summary, is_required=site.swarm_require_readiness)
     if not site.swarm_data_use_copy:
         summary.add_metrics(site, map(readiness_metrics, swarms))
@@ -328,7 +343,7 @@ def _with_data(play: Play, summary: VerifyReport, points: PointVerification) -> 
             with_brief(verifying.headline(verdicts), node_names=points.node_names),
             *verifying.verdict_lines(verdicts),
         ],
-        verdict=[*summary.verdict, verifying.headline(verdicts)],
+        verdict=[f"  {verifying.headline(verdicts)}"],
         failures=failures,
         data=verdicts,
         records=_records_of(play, points, verdicts),

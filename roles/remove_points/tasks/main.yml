@@ -34,7 +34,7 @@
     - not ansible_check_mode
     - __remove_points_begin.ids | length > 0
   block:
-    - name: Remove the recovery points, and free their space
+    - name: Remove the recovery points and their data
       quorate.swarm.swarm_recovery_point: *removal
       register: __remove_points_removed
       run_once: true

@@ -103,7 +103,7 @@ def boot(
         if unpack:
             root = folder / "engine"
             root.mkdir()
-            require_room(root, _ENGINE_SIZE, attempted="unpack the engine for the drill")
+            require_room(root, _ENGINE_SIZE, attempted="unpack the engine for the test restore")
             unpack(root)
         drill = Drill(
             found.copy,

@@ -166,7 +166,7 @@ class Drill:
             raise EngineError(
                 "restore the cluster volumes",
                 f"the engine does not list {', '.join(missing)}",
-                "Run the drill on a host with Docker Engine 23.0 or newer",
+                "Run the test restore on a host with Docker Engine 23.0 or newer",
             )
 
     def _name_local_address(self) -> None:

@@ -234,7 +234,11 @@ class DataBackup:
             cause = (
                 f"its disk was mounted after {writer} had started, which therefore has other files than the host shows"
             )
-            raise Refused(attempted, cause, "Follow the finding mount_covered of quorate.swarm.health")
+            remedy = (
+                "Copy what that container has written out of it, or a restart hides it. Then pin its service to this "
+                "node, restart its task, and back up again"
+            )
+            raise Refused(attempted, cause, remedy)
         if is_dumped and given["excludes"]:
             raise Refused(attempted, "a dump cannot exclude paths", "Omit excludes, or use another method")
         excludes = Excludes([*given["excludes"], *(_NOT_DATA if location.is_network else ())])
@@ -259,7 +263,7 @@ class DataBackup:
         if guard.is_set:
             return "The volume awaits its data. Let quorate.swarm.restore finish, or run it again"
         command = f"ansible-playbook quorate.swarm.restore_data -e restore_data={location.data.selector}"
-        return f"If it was deleted, restore it with {command}"
+        return f"If it was deleted, restore it: {command}"
 
     def _store_files(self, method: str, items: t.Sequence[Item]) -> None:
         with self._explain_errors(items):

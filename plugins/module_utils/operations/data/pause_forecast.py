@@ -74,7 +74,7 @@ class Forecast:
             except Refused as error:
                 reason = ""
                 if cost.stand_in_bytes > cost.allocated:
-                    reason = f"Most of it is for the stand-ins of {cost.stand_ins} unchanged directories and files"
+                    reason = f"Most of it is for listing {cost.stand_ins} unchanged directories and files"
                 raise self._refusal(attempted, error.cause, "Free space on that file system", reason) from None
             disk = os.statvfs(need.disk)
             if disk.f_files and disk.f_favail < inodes[device]:  # Btrfs has no such limit
@@ -98,7 +98,7 @@ class Forecast:
                     copy.make(attempted=self._attempted, timeout=deadline - time.monotonic())
                 except CopyFailed as error:  # files vanish while the application runs
                     if error.details.get("expired"):
-                        raise self._too_slow("too long in a trial", limit) from None
+                        raise self._too_slow("too long in a test", limit) from None
         finally:
             for copy in copies:
                 trees.remove_tree(copy.path)

@@ -32,7 +32,11 @@ def relay_refusal(repository: Repository) -> Refused:
     remedy = f"Address {repository.variable} as rclone:REMOTE:PATH"
     if repository.is_copy:
         remedy += ", or give it read-only credentials for the nodes as node_environment"
-    return Refused(f"relay {repository.label}", f"the controller cannot relay the backend {repository.backend}", remedy)
+    return Refused(
+        f"pass {repository.label} on to the nodes",
+        f"the controller cannot serve the backend {repository.backend}",
+        remedy,
+    )
 
 
 @contextlib.contextmanager
@@ -59,7 +63,7 @@ def run_relay(repository: Repository, password: str, listings: rest_relay.Listin
 
 def require_readable(repository: Repository) -> None:
     """Read a repository's config as a node would. The relay is another client than restic. Raises SwarmError and OSError."""
-    attempted = "read it through the relay, as a restore would"
+    attempted = "read it through the controller, as a restore would"
     password = secrets.token_hex(16)
     remedy = "Correct this, or give the nodes read-only credentials as node_environment"
     if repository.is_directory:

@@ -40,6 +40,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
     public_address,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 POINTS = "points"
 VOLUMES = "volumes"
@@ -183,7 +184,7 @@ class Repository:
         if self.given_password:
             return self.given_password
         if not Path(self.location, POINTS).exists() and not Path(self.location, "password").exists():
-            remedy = f"Correct {self.variable}, or run quorate.swarm.backup_data first"
+            remedy = f"Correct {self.variable}, or make the first backup: ansible-playbook quorate.swarm.backup_data"
             raise Refused(f"use {self.variable}", f"{self.location} on the controller has no recovery points", remedy)
         return _read(Path(self.location, "password"), f"Give the password as the key password of {self.variable}")
 
@@ -220,6 +221,13 @@ class Repository:
         command = shlex.join(["restic", "-r", public_address(self.address(part)), *REBUILD_INDEX])
         # The shell comment keeps the rest of a message out of the pasted command.
         return " ".join([*steps, f"Run on the controller: RESTIC_PASSWORD=$({password}) {command} # deletes no packs"])
+
+    def removal_command(self, cluster_id: str, point_ids: t.Iterable[str]) -> str:
+        """Return the command that prints the plan for removing recovery points from this repository."""
+        options = {"remove_points_ids": ",".join(sorted(point_ids)), "swarm_archive_cluster_id": cluster_id}
+        if self.is_copy:
+            options["swarm_data_use_copy"] = self.label
+        return f"ansible-playbook quorate.swarm.remove_points {as_options(options)}"
 
     def with_cache(self, directory: Path | str) -> Repository:
         """The same repository, for restic on the controller with another cache. It is not for node_options()."""
@@ -291,7 +299,7 @@ def _address(location: str, part: str) -> str:
 def _parsed(value: t.Any, attempted: str) -> dict[str, t.Any]:
     given = parse_destination(value, attempted)
     if not given:
-        remedy = "Set it to a directory on the controller, as in -e swarm_data_repository=/srv/swarm-data"
+        remedy = "Set it in the inventory, or add -e swarm_data_repository=DIRECTORY for one on the controller"
         raise Refused(attempted, "it is not set", remedy)
     return given
 

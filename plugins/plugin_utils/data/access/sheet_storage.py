@@ -54,6 +54,6 @@ def _upload(remote: rclone_remote.Remote, sheet: str) -> None:
     except subprocess.CalledProcessError as error:
         message = masked(error.stderr.decode(errors="replace"), remote.environment)[-300:]
         has_settings = "=" in remote.path  # which may be secret, and which the message may quote
-        raise OSError(f"rclone, which also relays copies, has failed{'' if has_settings else f': {message}'}") from None
+        raise OSError(f"rclone has failed{'' if has_settings else f': {message}'}") from None
     except subprocess.TimeoutExpired:
         raise OSError(f"rclone rcat did not finish within {OPEN_TIMEOUT} s") from None

@@ -65,7 +65,10 @@ def relay(repository: Repository, connection: t.Any, transfer: Transfer) -> Json
         port = stack.enter_context(_open_port_on_node(connection, server))
         result = transfer(address_of(port, password))
     if result.get("failed") and server.last_error:
-        return {**result, "msg": f"{result.get('msg', '')} The relay to {repository} logged: {server.last_error}"}
+        return {
+            **result,
+            "msg": f"{result.get('msg', '')} The controller's connection to {repository} logged: {server.last_error}",
+        }
     return result
 
 

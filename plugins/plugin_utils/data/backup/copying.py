@@ -282,7 +282,7 @@ class _Update:
         if before.unread and self._target.repository.keep and self._was_incomplete(present[0]):
             self._outcome.problems.append(
                 f"Its retention is postponed again. {' '.join(before.unread)} If the storage works, remove that point "
-                "there with quorate.swarm.remove_points and swarm_data_use_copy."
+                f"there: {self._target.repository.removal_command(point.cluster_id, [present[0].id])}"
             )
         skipped = [f"restic cannot read {name}." for name in self._listing.unreadable if name.startswith(POINTS)]
         before = dataclasses.replace(before, unread=[*before.unread, *skipped])
@@ -311,7 +311,11 @@ class _Update:
         }
         if lacking := sorted(snapshot[:8] for snapshot in ids if not ids[snapshot]):
             cause = f"restic has not copied the snapshots {', '.join(lacking)}"
-            raise CopyFailed("copy its data", cause, "Check swarm_data_repository with verify_backup_read_parts=1")
+            raise CopyFailed(
+                "copy its data",
+                cause,
+                "Verify the main repository: ansible-playbook quorate.swarm.verify_backup -e verify_backup_read_parts=1",
+            )
         return dataclasses.replace(
             point,
             copies=[dataclasses.replace(copy, snapshot=ids[copy.snapshot]) for copy in point.copies],
@@ -347,27 +351,32 @@ class _Update:
         present = {point.id for point in self._listing.points}
         if unreadable := source.listing.unreadable:
             self._outcome.problems.append(
-                f"Points may be missing, because restic cannot read {', '.join(unreadable)} in swarm_data_repository. "
+                f"Points may be missing, because restic cannot read {', '.join(unreadable)} in the main repository. "
                 "If the next backup cannot read these files either, repair or delete them."
             )
         for listed in source.listing.points[:1]:
             if listed.id not in present and listed not in source.sound.contents:
                 cause = " ".join(source.sound.problems[:1]) or "Its time has not come."
-                remedy = "If that is not a passing fault of the storage, remove it with quorate.swarm.remove_points."
+                removal = source.catalog.repository.removal_command(source.cluster_id, [listed.id])
+                remedy = f"If that is not a passing fault of the storage, remove it: {removal}"
                 if listed.id in source.judgement.damaged:
-                    remedy = "Repair swarm_data_repository."
+                    remedy = "Repair the main repository first."
                 self._outcome.problems.append(f"The newest recovery point {listed.id} was not copied. {cause} {remedy}")
         if self._listing.unreadable:
             skipped = ", ".join(self._listing.unreadable)
             self._outcome.lines.append(
                 warning(f"restic cannot read {skipped}, so it may lack older points or their data")
             )
-        for listed in () if self._listing.unreadable_data else self._listing.points:
-            if len(self._listing.snapshots.data.get(listed.id, ())) < listed.data_snapshots:
-                self._outcome.problems.append(
-                    f"It lacks data of recovery point {listed.id}. Remove that point there with quorate.swarm.remove_points "
-                    "and swarm_data_use_copy; the next backup copies it again if it still exists."
-                )
+        stored = self._listing.snapshots.data
+        lacking = [
+            listed.id for listed in self._listing.points if len(stored.get(listed.id, ())) < listed.data_snapshots
+        ]
+        if lacking and not self._listing.unreadable_data:
+            removal = self._target.repository.removal_command(source.cluster_id, lacking)
+            self._outcome.problems.append(
+                f"It lacks data of recovery point {', '.join(lacking)}. The next backup copies a point again if the main "
+                f"repository still has it. First remove what is left there: {removal}"
+            )
 
     def _apply_retention(self) -> None:
         newest = self._listing.points[0]

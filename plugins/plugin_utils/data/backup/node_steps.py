@@ -204,7 +204,7 @@ def _remarks(point: Point, copy: Copy) -> str:
     if copy.is_network:
         line += "; network storage, read once for all nodes"
         if copy.method == "pause":
-            line += ". Only the writers on that node were paused"
+            line += ". Only the containers on that node were paused"
     if point.is_of_earlier_run(copy):
         line += "; from an earlier run"
     elif point.is_stale(copy):

@@ -163,7 +163,7 @@ def _explained(item: DataItem, reason: str, *, is_disposable: bool) -> tuple[str
         remedy = (
             f"Create it when you set up a host, and add {RECOVERY_GAP}:{item.data.source} to swarm_accepted_findings"
         )
-        return "it is disposable, but a restore creates only directories that services write to", remedy
+        return "it is declared as not needed, but a restore creates only directories that services write to", remedy
     if item.data.kind == "volume":
         remedy += f", or {item.data.source} to swarm_disposable_volumes"
     return reason.partition(". ")[0], remedy

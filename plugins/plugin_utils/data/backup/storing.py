@@ -147,8 +147,8 @@ def _intact_points(
                 raise CopyFailed(
                     f"compare the swarm with recovery point {point.id}",
                     f"its manifest cannot be read: {error.cause}",
-                    "Check the storage, and run again. If only this point stays unreadable, give it up with "
-                    "quorate.swarm.remove_points",
+                    "Check the storage, and run again. If only this point stays unreadable, give it up: "
+                    + catalog.repository.removal_command(point.cluster_id, [point.id]),
                 ) from error
             damaged[point] = error
 
@@ -251,7 +251,7 @@ def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str
         yield (
             warning(
                 f"these recovery points are dated in the future: {format_points(ahead)}. Retention ignores them, and once "
-                "their time has come they count as the newest. Correct the clock of this controller, or remove them with "
+                "their time has come they count as the newest. Correct the clock of this controller, or remove them: "
                 f"ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(listed.id for listed in ahead)}"
             )
         )

@@ -10,6 +10,7 @@ import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity, has_started
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import is_being_moved
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import Key, LedgerComparison
@@ -30,7 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     Use,
     WriterTrouble,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.review import reviewed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.review import FAILING, reviewed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
@@ -133,11 +134,11 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
     groups = {copy.lineage: group for group in copied_together(point) for copy in group}
     for copy in point.copies:
         baseline = review.of(copy.lineage)
-        give_up = f"run quorate.swarm.backup_data once with -e backup_data_give_up={shlex.quote(copy.selector)}"
+        give_up = f"ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={shlex.quote(copy.selector)}"
         if copy.flaw is STAND_IN.flaw and baseline.good:
             yield (
                 f"The copy of {point.describe(copy)} is SUSPECT: {copy.suspect}. The last dump, in {baseline.good.point}, "
-                f"is kept, and a restore of latest takes that one. To prefer the files, {give_up}"
+                f"is kept, and a restore of latest takes that one. To prefer the files, run once: {give_up}"
             )
         elif baseline.warned == point.id:
             yield from _loss_warning(point, copy, baseline, groups[copy.lineage])
@@ -147,7 +148,8 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
             hint = f"The last copy that passed is in {checked.point}. " if checked and checked.point in present else ""
             yield (
                 f"The copy of {point.describe(copy)} in {baseline.failing_since} is SUSPECT: it failed verification. "
-                f"{hint}Older copies are kept until a newer one passes quorate.swarm.verify_backup, or you {give_up}"
+                f"{hint}Older copies are kept until a newer one passes quorate.swarm.verify_backup. "
+                f"If you do not need them, run once: {give_up}"
             )
 
 
@@ -159,7 +161,7 @@ def unreleased_warnings(point: Point) -> t.Iterator[str]:
         if baseline.cleared == point.id and points:
             yield (
                 f"backup_data_give_up does not remove the kept copies of {point.describe(copy)}, in {', '.join(points)}. "
-                "To free their space early, use quorate.swarm.remove_points"
+                f"To free their space early: ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(points)}"
             )
 
 
@@ -169,12 +171,18 @@ def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Seq
     if not added:
         return
     kept = added[-1]
-    subject = "it" if len(group) == 1 else "it, and any data of the same pause or dump that must match it,"
     names = shlex.quote(",".join(member.selector for member in group))
     older = [other.point for other in baseline.kept if other.renewed == point.id and other.point < kept.point]
     caveat = f" That copy may follow a crash, so the one in {older[0]} is kept too." if older else ""
+    reason = kept.reason
+    condition = "If you did not delete that data on purpose"
+    if reason == FAILING:
+        services = abridged(sorted(name for name, trouble in copy.troubles.items() if trouble.is_failing))
+        reason = f"the tasks of {services} have begun to fail, so newer copies may be damaged"
+        condition = "Look for the cause in the service's log. If the data is damaged"
+    companions = "" if len(group) == 1 else ", together with the data that must match it"
     yield (
-        f"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: "
-        f"{kept.reason}.{caveat} If that was intended, there is nothing to do. Otherwise restore {subject} with ansible-playbook "
-        f"quorate.swarm.restore_data -e restore_data={names} -e swarm_recovery_point={kept.point}"
+        f"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: {reason}.{caveat} "
+        f"{condition}, restore that copy{companions}: ansible-playbook quorate.swarm.restore_data "
+        f"-e restore_data={names} -e swarm_recovery_point={kept.point}"
     )

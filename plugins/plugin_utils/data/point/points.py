@@ -58,7 +58,9 @@ def choose(
         found = [point for point in own if point.created <= limit]
     if not found:
         cause = "there is none with that ID" if is_id(wanted) else "none was made by then"
-        raise Refused(attempted, cause, f"Set swarm_recovery_point to one of: {format_points(own)}")
+        raise Refused(
+            attempted, cause, f"The repository has {format_points(own)}. To choose one, add -e swarm_recovery_point=ID"
+        )
     return found[0]
 
 
@@ -74,7 +76,7 @@ def request_of(wanted: t.Any) -> str:
 
 def _of_one_swarm(points: t.Sequence[ListedPoint], cluster_ids: t.Sequence[str], attempted: str) -> list[ListedPoint]:
     if not points:
-        remedy = "Correct swarm_data_repository, or run quorate.swarm.backup_data first"
+        remedy = "Correct swarm_data_repository, or make the first backup: ansible-playbook quorate.swarm.backup_data"
         raise Refused(attempted, "the repository has no recovery points", remedy)
     newest = {point.cluster_id: point for point in reversed(points)}
     candidates = candidate_swarms(newest, cluster_ids)
@@ -83,7 +85,7 @@ def _of_one_swarm(points: t.Sequence[ListedPoint], cluster_ids: t.Sequence[str],
             f"it can mean {len(candidates)} swarms" if candidates else f"none is of swarm {' or '.join(cluster_ids)}"
         )
         swarms = "; ".join(f"swarm {cluster}: {point}" for cluster, point in newest.items())
-        remedy = "Choose a swarm with -e swarm_archive_cluster_id=ID"
+        remedy = "To choose a swarm, add -e swarm_archive_cluster_id=ID"
         raise Refused(attempted, f"{cause}. The newest of each swarm: {swarms}", remedy)
     return [point for point in points if point.cluster_id == candidates[0]]
 

@@ -47,6 +47,10 @@ class ServiceReadiness:
     def alarms(self) -> list[RecoveryGap]:
         return [gap for gap in self.gaps if self.was_working and not gap.is_accepted]
 
+    def effect_of(self, gap: RecoveryGap) -> str:
+        """Return what one gap does to the service. Older data is never the reason why it will not return."""
+        return "would get older data" if self.outcome == WILL_NOT_RETURN and not gap.is_fatal else self.outcome
+
 
 @dataclasses.dataclass(frozen=True)
 class Readiness:

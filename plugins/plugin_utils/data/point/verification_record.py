@@ -57,7 +57,7 @@ class VerificationRecord:
                 raise Refused(attempted, cause, "Use the release of quorate.swarm that wrote it")
             return decode(cls, document, "record")
         except (ValueError, TypeError, KeyError, BadResult) as error:
-            remedy = "Replace it by running ansible-playbook quorate.swarm.verify_backup -e verify_backup_data=true"
+            remedy = "To replace it: ansible-playbook quorate.swarm.verify_backup -e verify_backup_data=true"
             raise BadArchive(attempted, f"it is damaged ({error})", remedy) from None
 
     @property

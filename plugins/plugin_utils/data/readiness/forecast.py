@@ -54,7 +54,7 @@ def _with_provider(
     if provider is None or provider.outcome != WILL_NOT_RETURN:
         return service
     gap = RecoveryGap(
-        "image", f"its image is in {provider.name}, which will not return", f"Close the gaps of {provider.name}"
+        "image", f"its image is in {provider.name}, which will not return", f"Back up what {provider.name} needs"
     )
     return dataclasses.replace(service, outcome=WILL_NOT_RETURN, gaps=[*service.gaps, gap])
 

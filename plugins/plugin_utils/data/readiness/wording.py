@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_te
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import (
     RECOVERY_GAP,
     RETURNS_OLDER,
+    WILL_NOT_RETURN,
     Readiness,
     RecoveryGap,
     ServiceReadiness,
@@ -24,13 +25,15 @@ def headline(readiness: Readiness, now: float | None) -> str:
     """Without `now`, the line does not change with time."""
     if readiness.problem:
         return f"It is not known which services would return: {readiness.problem}"
+    if not readiness.working:
+        return _without_working_services(readiness)
     parts = [f"{len(readiness.returning)} of {counted(len(readiness.working), 'service')} would return"]
     if older := sum(service.outcome == RETURNS_OLDER for service in readiness.working):
         parts[0] += f", {older} with older data"
     if readiness.oldest_data and now is not None:
         parts.append(f"oldest data {age_text(now - moment(readiness.oldest_data))}")
     if accepted := sum(gap.is_accepted for service in readiness.working for gap in service.gaps):
-        parts.append(counted(accepted, "accepted gap"))
+        parts.append(counted(accepted, "accepted finding"))
     if idle := len(readiness.services) - len(readiness.working):
         parts.append(f"{idle} not running, and not counted")
     if readiness.dependencies:
@@ -38,8 +41,16 @@ def headline(readiness: Readiness, now: float | None) -> str:
     return "; ".join(parts)
 
 
+def _without_working_services(readiness: Readiness) -> str:
+    if not readiness.services:
+        return "the swarm would return; it has no services"
+    restorable = sum(service.outcome != WILL_NOT_RETURN for service in readiness.services)
+    names = abridged([service.name for service in readiness.services])
+    return f"{restorable} of {counted(len(readiness.services), 'service')} could be restored, but none was running at the backup ({names})"
+
+
 def gap_text(service: ServiceReadiness, gap: RecoveryGap) -> str:
-    return f"{service.name} {service.outcome}: {gap.problem}"
+    return f"{service.name} {service.effect_of(gap)}: {gap.problem}"
 
 
 def service_lines(readiness: Readiness, now: float) -> t.Iterator[str]:
@@ -59,11 +70,12 @@ def report_readiness(play: Play, readiness: Readiness, report: Plan, *, is_requi
     """End a report with the readiness. If it is required, a gap or an unknown answer is a failure."""
     line = headline(readiness, play.now)
     report.lines += [*service_lines(readiness, play.now), detail(line)]
-    report.verdict.append(f"  {line}")
+    report.verdict.append(f"  {line}" if readiness.problem else f"  If all hosts were lost, {line}")
     gaps = [(service, gap) for service in readiness.services for gap in service.alarms]
     rows = [f"{gap_text(service, gap)}. {gap.remedy.rstrip('.')}." for service, gap in gaps]
     if rows:
-        rows[-1] += f" To accept the gaps of a service, list {RECOVERY_GAP}:SERVICE in swarm_accepted_findings."
+        name = gaps[-1][0].name
+        rows[-1] += f" To accept this instead, add {RECOVERY_GAP}:{name} to swarm_accepted_findings in the inventory."
     if is_required:
         report.failures += [f"swarm {readiness.cluster_id}: {line}"] if readiness.problem else rows
     else:

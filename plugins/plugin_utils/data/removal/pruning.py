@@ -178,7 +178,7 @@ def remove_points(
     swarms = sorted({point.cluster_id for point in owners} or cluster_ids)
     if len(swarms) > 1:
         cause = f"that can mean the swarms {', '.join(swarms)}"
-        raise Refused(attempted, cause, "Choose one with -e swarm_archive_cluster_id=ID")
+        raise Refused(attempted, cause, "To choose one, add -e swarm_archive_cluster_id=ID")
     listing = catalog.read_listing(swarms[0] if swarms else "")
     known = {point.id for point in listing.points}.union(listing.snapshots.data, listing.snapshots.seals)
     notes = [

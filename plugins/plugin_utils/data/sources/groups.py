@@ -93,7 +93,7 @@ class NodeGroups:
             return ""
         return (
             f"{item} is copied LIVE, because a pause there would not stop {', '.join(writers)}. "
-            f"Run its writers on one node, or accept that with the label {BACKUP}.method=live"
+            f"Run all that write to it on one node, or accept that with the label {BACKUP}.method=live"
         )
 
     def _is_live_by_choice(self, item: DataItem) -> bool:

@@ -186,7 +186,7 @@ class DataSelection:
         if self._is_named(item):
             return ""
         if item.is_expendable:
-            return "disposable, shared or read-only. Name it in swarm_data_select to back it up"
+            return "read-only, or declared as shared or not needed. Name it in swarm_data_select to back it up"
         if not self._is_in_scope(item):
             return "not selected"
         if item.is_deleted and not item.uses and not item.containers:
@@ -385,16 +385,16 @@ class DataSelection:
 
 def _deleted_note(item: DataItem) -> str:
     return (
-        f"The {item} was left out: {_DELETED}, and no service mounts it. If you no longer need it, run "
-        f"'docker volume rm {item.data.source}' there"
+        f"The {item} was left out: {_DELETED}, and no service mounts it. If you no longer need it, remove it "
+        f"there: docker volume rm {item.data.source}"
     )
 
 
 def _unprotected_note(item: DataItem) -> str:
     writers = ", ".join(sorted({use.service for use in item.writers}))
     return (
-        f"The {item}, to which {writers} can write, is not backed up. Set swarm_data_bind_mounts=true, or list the path "
-        "in swarm_data_select or swarm_disposable_volumes"
+        f"The {item}, to which {writers} can write, is not backed up. In the inventory, set swarm_data_bind_mounts=true, "
+        "or list the path in swarm_data_select or swarm_disposable_volumes"
     )
 
 

@@ -183,8 +183,8 @@ class Catalog:
             raise CopyFailed(
                 "find the newest recovery point",
                 f"restic cannot read {abridged(self.skipped)}, which may be newer than the others",
-                "Check the storage, and run again. If these files are damaged, move them out of the repository, or set "
-                f"swarm_recovery_point to an ID: {points.format_points(listed) or 'none can be read'}",
+                "Check the storage, and run again. If these files are damaged, move them out of the repository. "
+                f"To choose one of the others ({points.format_points(listed) or 'none can be read'}), add -e swarm_recovery_point=ID",
             )
         return listed
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
@@ -90,9 +89,5 @@ class RepositoryDamage:
             yield "restic could not tell which points are affected. Verify the newest one with quorate.swarm.verify_backup."
             return
         yield "New points are not affected, and the other copies in the affected points can still be restored."
-        copy = f" -e swarm_data_use_copy={shlex.quote(repository.label)}" if repository.is_copy else ""
         for cluster_id in sorted({snapshot.cluster_id for snapshot in self.snapshots}):
-            yield (
-                f"Remove them with ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(sorted(self.by_point(cluster_id)))}"
-                f" -e swarm_archive_cluster_id={cluster_id}{copy}"
-            )
+            yield f"To remove them: {repository.removal_command(cluster_id, self.by_point(cluster_id))}"

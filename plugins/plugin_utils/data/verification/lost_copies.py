@@ -52,7 +52,7 @@ def _record_corruption(repository: Repository, errors: str) -> str:
     with contextlib.suppress(SwarmError):
         if damage := DamageCheck(repository).check(errors):
             return damage.describe(repository)
-    return "New backups may reuse the corrupt data. To find it, repeat this run with -e verify_backup_read_parts=1"
+    return "New backups may reuse the corrupt data. To find it, add -e verify_backup_read_parts=1"
 
 
 def _intact_snapshots(repository: Repository) -> set[str]:

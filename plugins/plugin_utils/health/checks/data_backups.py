@@ -41,7 +41,7 @@ def check_readiness(readiness: Readiness, *, is_required: bool) -> Findings:
         yield Finding(RECOVERY_GAP, "error", what, remedy=_BACK_UP)
     for service in readiness.services:
         for gap in service.alarms:
-            what = f"after the loss of all hosts, the service {service.outcome}: {gap.problem}"
+            what = f"after the loss of all hosts, the service {service.effect_of(gap)}: {gap.problem}"
             yield Finding(RECOVERY_GAP, "error" if is_required else "warning", what, service.name, remedy=gap.remedy)
 
 

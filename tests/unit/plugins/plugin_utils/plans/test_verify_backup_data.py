@@ -116,12 +116,12 @@ def test_a_copy_without_a_check_is_never_called_verified():
 
 def test_the_verdict_counts_no_copy_with_a_problem_as_good():
     result = report(SHOP, ("failed", "bad page"), ("read", ""))
-    assert result.verdict[1] == "1 of 3 copies of data good: 1 only read, for lack of space, 2 NOT GOOD"
+    assert result.verdict[2] == "  1 of 3 copies of data good: 1 only read, for lack of space, 2 NOT GOOD"
 
 
 def test_the_verdict_says_in_words_that_nothing_was_tested():
     result = verify_backup.report(asked(SHOP, {"found": {}, "tried": {}}))
-    assert result.verdict == ["No archive was tested", "No data was tested"]
+    assert result.verdict == ["Nothing was verified.", "  No archive was tested", "  No data was tested"]
 
 
 def test_a_failed_check_is_named_and_recorded_but_a_full_disk_is_not_recorded():

@@ -75,7 +75,7 @@ def test_the_relay_passes_on_only_reads_of_the_volumes_with_its_password(tmp_pat
     [
         ("s3:host/second", "other", []),
         ("s3:host/second", "same", ["same credentials"]),
-        ("b2:far", "other", ["cannot relay"]),
+        ("b2:far", "other", ["cannot serve"]),
     ],
 )
 def test_a_copy_that_would_not_serve_its_purpose_is_named(tmp_path, monkeypatch, address, key, warnings):

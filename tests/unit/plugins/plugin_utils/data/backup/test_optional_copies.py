@@ -56,7 +56,7 @@ def files_after_restore(history, names=("m1", "w1", "w2"), **nodes):
     [
         ([], {"swarm_data_bind_mounts": False}, "read-only"),
         ([], {"swarm_data_select": ["service/other"]}, "read-only"),
-        ([], {"swarm_disposable_volumes": ["web:/opt/web"]}, "disposable"),
+        ([], {"swarm_disposable_volumes": ["web:/opt/web"]}, "not needed"),
         ([], {"facts": {"w1": {"read_only_paths": {PATH: "it is huge"}}}}, "it is huge. Name it in swarm_data_select"),
         ([app("panel", "/opt")], {}, "a part of bind mount /opt"),
         ([app("db", f"{PATH}/db")], {}, "shares files"),

@@ -13,11 +13,13 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RecoveryGap, ServiceReadiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
     VerificationRecord,
     Verified,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.forecast import forecast
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import gap_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence
 from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
@@ -224,3 +226,13 @@ def test_a_recorded_manifest_with_needs_opens_whole():
     assert [copy.source for copy in point.copies if not copy.is_optional] == ["db", "/opt/edge"]
     for key in ("copies", "images", "ledger", "engines", "engine_uses", "image_origins", "standalone"):
         assert without_later_fields(encode(point)[key], json.loads(stored)[key]) == json.loads(stored)[key]
+
+
+def test_older_data_is_not_given_as_the_reason_why_a_service_will_not_return():
+    older = RecoveryGap("db", "volume db comes from an older point", "", is_fatal=False)
+    lacking = RecoveryGap("image", "no point has its image", "")
+    service = ServiceReadiness("shop", "will not return", True, [older, lacking])
+    assert [gap_text(service, gap) for gap in service.gaps] == [
+        "shop would get older data: volume db comes from an older point",
+        "shop will not return: no point has its image",
+    ]

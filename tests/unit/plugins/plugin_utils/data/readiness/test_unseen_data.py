@@ -183,4 +183,4 @@ def test_a_deleted_volume_is_left_out_unless_it_is_mounted_or_named():
     selection = DataSelection(swarm_of(play), play.shared)
     assert {item.data.source for item in selection.wanted} == {"rows", "named"}
     (note,) = selection.notes
-    assert "'docker volume rm old'" in note
+    assert note.endswith(": docker volume rm old")

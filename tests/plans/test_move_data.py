@@ -143,7 +143,7 @@ def test_a_verified_copy_is_not_given_up_for_a_pruned_source(site, case):
     assert "the source no longer has a copy" in play(site, CANCEL).failures["m1"]
     run = play(site, case.options)
     assert not run.failures and holders(site) == {"m2": f"{ORDERS}+"}
-    assert "".join(run.lines).count("Make a backup now") == 1
+    assert "".join(run.lines).count("To do: back up the data") == 1
 
 
 def test_the_source_stays_aside_while_a_silent_target_may_have_the_data_in_place(site, case):
@@ -176,7 +176,9 @@ def test_a_move_whose_source_was_removed_is_given_up_without_a_start(site, case)
 def test_other_operations_name_an_unfinished_move(site, case, role, options):
     play(site, case.options, "verified")
     run = play(site, options, role=role)
-    assert "quorate.swarm.move_data to finish" in "".join([run.failures["m1"], *run.lines])
+    assert "To finish that move, run: ansible-playbook quorate.swarm.move_data" in "".join(
+        [run.failures["m1"], *run.lines]
+    )
     assert not play(site, {"move_data_confirmed": True}).failures and case.done()
 
 

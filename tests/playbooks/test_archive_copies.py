@@ -70,7 +70,7 @@ def test_a_replay_asks_for_its_archive(site: Site) -> None:
     two_swarms(site)
     run = site.play("replay")
     assert run.status == 2
-    assert "no archive is named. Set swarm_archive" in run.output
+    assert "no archive is named. Add -e swarm_archive=" in run.output
 
 
 def test_a_host_without_archives_is_named(site: Site) -> None:

@@ -68,7 +68,7 @@ def test_each_damaged_manager_is_diagnosed_and_none_is_started(site: Site) -> No
     for name, kind in (("m2", "raft_log"), ("m4", "snapshot")):
         assert f"{name} will not be restarted: its engine would not start: its {kind} is damaged" in output
         assert f"ERROR start_would_lose_data ({name})" in output
-    assert "quorate.swarm.repair -e repair_confirmed=true" in output
+    assert "quorate.swarm.repair" in output and "repair_confirmed" not in output
 
 
 def test_a_reboot_command_of_the_play_is_rendered_for_the_lost_host(site: Site) -> None:

@@ -68,12 +68,12 @@ def test_a_lone_manager_gets_the_archive_of_its_swarm_or_is_told_to_leave(site, 
 
 def test_renew_trust_lists_the_outdated_copies_of_its_swarm(site, shared):
     options = ("--limit=!b1", f"swarm_copies={shared}", "renew_trust_confirmed=true")
-    for outcome in ("older ones are refused", "nothing was renewed"):
+    for outcome in ("has a new root CA", "was not renewed"):
         run = site.play("renew_trust", *options)
         assert run.status == 0 and outcome in run.output, run.output
         assert f"copies in {shared} on the controller with the old keys: {OURS}\n" in run.output
-        assert ("if it has recovery points" in run.output) == (outcome == "older ones are refused")
-    assert "older ones are refused" not in run.output
+        assert ("if you use recovery points" in run.output) == (outcome == "has a new root CA")
+    assert "has a new root CA" not in run.output
 
 
 @pytest.mark.thorough

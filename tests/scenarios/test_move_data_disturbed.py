@@ -140,7 +140,7 @@ def test_a_node_is_emptied_although_services_on_its_data_are_finished_resting_or
     wait_until(have_ended, timeout=120, what="the first runs", interval=1)
     options = typed(remove_node_node="w1", remove_node_move_data="true", remove_node_confirmed="true")
     report = playbook(lab, "remove_node", args=options).stdout
-    assert "the finished job seed was scaled to 0" in report and "Make a backup now" in report
+    assert "the finished job seed was scaled to 0" in report and "To do: back up the data" in report
     assert seen_by(lab, "app") == {1: ("m1", "1@w1,seed,1@m1,")}
     assert [constraints(manager, name)[-1] for name in others] == ["node.hostname==m1"] * 4
     assert_nothing_left(lab)

@@ -209,6 +209,8 @@ class TestLoneManager:
         damage.create_config(manager, "kept")
         manager.run(f"{STOP}; ip address del {gone}/32 dev eth0")
         damage.zero_task_database(manager)
-        lone.paste(line_with(lone.run("repair", repair_confirmed=True), f"raft address {gone}"))
+        lone.paste(
+            line_with(lone.run("repair", repair_confirmed=True), f"raft address {gone}"), move_manager_confirmed=True
+        )
         (node,) = ask(manager, "GET", "/nodes")
         assert (node["ManagerStatus"]["Addr"], damage.config_names(manager)) == (f"{manager.address}:2377", {"kept"})

@@ -29,7 +29,7 @@ def test_a_new_swarm_on_the_same_hosts_runs_on_the_old_data(lab_factory, module,
     assert [line for line in plan if "EMPTY" in line] == [
         "service shard when started: task 2 with EMPTY volume shard2, which was not found on any node (it was on m1)"
     ]
-    assert "service db: created without tasks until a run with replay_start=true" in created.told(REPORT)
+    assert "service db: created without tasks until a run with -e replay_start=true" in created.told(REPORT)
     assert set(running(manager).values()) == {0}
 
     started = playbook(lab, "replay", {**given, "replay_start": True}).told(REPORT)

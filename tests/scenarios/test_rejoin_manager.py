@@ -106,7 +106,7 @@ def test_a_healthy_leader_rejoins_without_an_api_outage(scene: Scene) -> None:
     refused = scene.run(target, fails=True, even_if_healthy=True)
     assert refused.needs_confirmation
     planned = scene.run(target, "--check", even_if_healthy=True)
-    assert "its state will be deleted or quarantined" in planned.readable()
+    assert "its state will be deleted or set aside" in planned.readable()
     assert sum(host["changed"] for host in planned.recap.values()) > 0
     assert scene.looks() == before
 

@@ -13,6 +13,7 @@ from contextlib import suppress
 
 import pytest
 from helpers import damage
+from helpers.ad_hoc import ad_hoc_plays
 from helpers.backup import LARGE_CONFIG, archives, ask, engine_started, nodes
 from helpers.damage import Application, config_names, create_config, keys, state
 from helpers.manual import DOCS, code_blocks
@@ -165,6 +166,36 @@ def test_what_cannot_be_repaired_is_left_alone_and_the_named_restore_works(lab_f
         command = re.search(r"ansible-playbook -i .*? quorate\.swarm\.restore (.*?=true)", " ".join(run.stdout.split()))
         playbook(lab, "restore", args=[*command[1].split(), "-e", "restore_confirmed=true"])
         application.check()
+
+
+def test_without_an_archive_a_new_swarm_is_created_as_advised(lab_factory, playbook):
+    with lab_factory(1, 0) as lab:
+        m1 = lab.hosts["m1"]
+        m1.docker("volume", "create", "kept")
+        engine_off(m1)
+        (state(m1) / "certificates/swarm-node.key").write_bytes(b"")
+        damage.try_to_start(m1)
+
+        refused = playbook(lab, "repair", check_rc=False)
+
+        m1.run(re.search(r"run '(docker [^']*)' on every node", refused.stdout)[1])
+        playbook(lab, re.search(r"create a new swarm: ansible-playbook .*? quorate\.swarm\.(\w+)", refused.stdout)[1])
+        assert len(ask(m1, "GET", "/nodes")) == 1 and "kept" in m1.docker("volume", "ls")
+
+
+def test_a_worker_that_cannot_be_repaired_joins_again_as_advised(lab_factory, playbook):
+    with lab_factory(1, 1) as lab:
+        w1 = lab.hosts["w1"]
+        application = Application.deploy(lab.hosts["m1"], w1)
+        (state(w1) / "certificates/swarm-node.key").write_bytes(b"")
+
+        advice = playbook(lab, "repair", check_rc=False).stdout.rpartition("Keep its tasks with their data")[2]
+
+        playbook(lab, ad_hoc_plays(advice)[:1])
+        w1.run(re.search(r"Then run '([^']*)' on w1", advice)[1])
+        wait_until(lambda: nodes(lab.hosts["m1"])["w1"] == "down", timeout=90, what="w1 to be down")
+        playbook(lab, re.search(r"join it again: ansible-playbook .*? quorate\.swarm\.(\w+)", advice)[1])
+        application.check(new_nodes=("w1",))
 
 
 @pytest.mark.recovery

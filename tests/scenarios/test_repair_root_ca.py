@@ -60,7 +60,8 @@ def test_the_printed_remedy_keeps_secrets_and_data(lab_factory, playbook, manage
         assert REPAIR.search(remedies["root_ca_expired"])
         assert not any("renew_trust" in remedy for remedy in remedies.values())
 
-        run = playbook(lab, "repair", keys(lab), shlex.split(REPAIR.search(remedies["engine_cannot_start"])[1]))
+        printed = shlex.split(REPAIR.search(remedies["engine_cannot_start"])[1])
+        run = playbook(lab, "repair", keys(lab), [*printed, "-e", "repair_confirmed=true"])
 
         plan = run.told("Plan the repair")
         print("\n".join(plan))

@@ -105,7 +105,7 @@ def test_wrong_key_is_refused_before_the_engine_is_asked(lab: Lab, playbook: Run
     told = report(run)
     assert told.pop("swarm") == "FAILED: no quorum: 0 of 3 managers known to be unlocked, 2 needed"
     for words in told.values():
-        assert re.match(f"FAILED: .*none of these keys matches: {FINGERPRINT}; .*kek-version \\d+", words)
+        assert re.match(f"FAILED: .*none of these keys matches: {FINGERPRINT}. Add the key", words)
     assert changed(run) == set()
     assert [unlock_requests(host) for host in lab.hosts.values()] == [0, 0, 0]
     assert {state(host) for host in lab.hosts.values()} == {"locked"}
@@ -116,6 +116,17 @@ def test_wrong_key_is_refused_before_the_engine_is_asked(lab: Lab, playbook: Run
     assert told.pop("swarm") == "3 of 3 managers would be unlocked"
     assert all(re.fullmatch(f"would be unlocked with key {FINGERPRINT}", words) for words in told.values()), told
     assert [unlock_requests(host) for host in lab.hosts.values()] == [0, 0, 0]
+
+
+def test_the_key_is_read_on_a_manager_that_has_the_quorum(lab: Lab, playbook: RunPlaybook) -> None:
+    cut_power(lab, *MANAGERS)
+    for_two = ["--limit", "m1,m2"]
+    playbook(lab, "unlock", {"swarm_unlock_keys": [lab.unlock_key]}, for_two)
+    refused = unlock(lab, playbook, WRONG_KEY, check_rc=False)
+    host, command = re.findall(r"Print it on (\w+): ([\w -]+)\.", refused.stdout)[0]
+    (key,) = re.findall(r"SWMKEY-1-\S+", lab.hosts[host].run(command).stdout)
+    unlock(lab, playbook, key)
+    assert state(lab.hosts["m3"]) != "locked"
 
 
 def test_one_manager_is_missing(lab: Lab, playbook: RunPlaybook) -> None:

@@ -115,7 +115,7 @@ def parse_node_key(pem: bytes) -> NodeKey:
         cause = "it was written by a FIPS build of the engine, whose encryption this collection does not support"
         raise BadArchive(attempted, cause, "Use the engine that wrote it")
     if not all((_SEALED if sealed else _CLEAR).fullmatch(record) for record in records):
-        cause = f"the key is {'sealed' if sealed else 'open'}, but its raft-dek is not"
+        cause = f"the key is {'encrypted' if sealed else 'in clear'}, but its raft-dek is not"
         raise BadArchive(attempted, cause, _DAMAGED)
     return node_key
 
@@ -150,7 +150,7 @@ def fitting_key(
     offered = f"none of these keys matches: {', '.join(tried)}" if tried else "no unlock key was given"
     raise WrongKey(
         attempted,
-        f"the swarm is autolocked, and {offered}; this manager needs the key of kek-version {node_key.kek_version}",
+        f"the swarm is autolocked, and {offered}",
         f"Add the key with fingerprint {wanted} to unlock_keys"
         if wanted
         else "Add the key that was current when this manager was last connected: the swarm's key, or an earlier one",

@@ -27,11 +27,10 @@ MOVE = "quorate.swarm.move"
 HOME = "quorate.swarm.home."
 #: Begins the ID of a move, which stands for the recovery point in the label of a stopped service.
 MOVE_ID = "move-"
-FINISH_MOVE = "Run quorate.swarm.move_data to finish that move, or with move_data_cancel=true"
-DISCARD_WRITES = (
-    "To return to the older data of the source, run quorate.swarm.move_data with move_data_cancel=true "
-    "and move_data_discard_writes=true"
-)
+CONTINUE_MOVE = "ansible-playbook quorate.swarm.move_data"
+CANCEL_MOVE = f"{CONTINUE_MOVE} -e move_data_cancel=true"
+FINISH_MOVE = f"To finish that move, run: {CONTINUE_MOVE}. To cancel it, add -e move_data_cancel=true"
+DISCARD_WRITES = f"To return to the older data of the source, run: {CANCEL_MOVE} -e move_data_discard_writes=true"
 #: Version 1 lacks the fields activity, has_served, last_task and strays.
 _VERSION = 2
 _T = t.TypeVar("_T")

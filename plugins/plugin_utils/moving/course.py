@@ -11,13 +11,14 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_move import DataMoveResult, HandoverResult
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
+    CANCEL_MOVE,
     DISCARD_WRITES,
     Move,
     MovePhase,
     Stray,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import MoveStep, constraint_change
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 #: The registered steps in their order, each with the host on which it runs.
@@ -46,7 +47,7 @@ BACK = {
 }
 ENDING = {"source_ended": "source", "target_ended": "target", "forgotten": "manager"}
 _HANDOVERS = [name for name, side in {**FORWARD, **BACK}.items() if side == "manager"]
-_AGAIN = "Run the same command again to continue, or run quorate.swarm.move_data with move_data_cancel=true."
+_AGAIN = f"Run the same command again to continue. To cancel the move, run: {CANCEL_MOVE}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -158,13 +159,11 @@ class MoveCourse:
     def lines(self) -> t.Iterator[str]:
         step = self.step
         if self.has_moved:
-            yield f"Moved {step.title}"
-            for name, places in self.summary().set_aside.items():
-                if places and not (name == step.target.name and self._has_strayed_to_target):
-                    yield f"  {name}: the former data is in {', '.join(places)}. Remove it when you no longer need it"
+            yield detail(f"Moved {step.title}")
+            yield from (detail(f"  {name}: the former data is in {places}") for name, places in self._former_data())
             changes = ((service.name, constraint_change(service)) for service in self._move.services)
-            yield from (f"  service {name} has {change}" for name, change in changes if change)
-            yield from (f"  {line}" for line in step.stack_lines)
+            yield from (detail(f"  service {name} has {change}") for name, change in changes if change)
+            yield from (detail(f"  {line}") for line in step.stack_lines)
             for job in self._records[-1].services:
                 if job.activity is not Activity.FINISHED:
                     continue
@@ -177,6 +176,20 @@ class MoveCourse:
         elif self.is_settled:
             yield f"The move of {step.title} was taken back. The current data is on {step.source.name}"
         yield from (warning(text) for text in self._warnings())
+
+    def reminders(self) -> t.Iterator[str]:
+        """What the operator must do after a completed move."""
+        if not self.has_moved:
+            return
+        yield from (to_do(line[0].lower() + line[1:]) for line in self.step.stack_lines)
+        for name, places in self._former_data():
+            yield to_do(f"when all is well, delete the former data on {name}: {places}")
+
+    def _former_data(self) -> t.Iterator[tuple[str, str]]:
+        """Each node on which the move has set data aside, and where that is."""
+        for name, places in self.summary().set_aside.items():
+            if places and not (name == self.step.target.name and self._has_strayed_to_target):
+                yield name, ", ".join(places)
 
     def _warnings(self) -> t.Iterator[str]:
         yield from self._kept_copies()
@@ -253,16 +266,14 @@ class MoveCourse:
         target = self.step.target.name
         if not self.succeeded("recorded"):
             return f"This run has not stopped {names}."
-        if self.is_abandoned and self.step.lost:
-            selected = ",".join(f"service/{service.name}" for service in self._move.services if service.is_restarted)
-            return (
-                f"{names} stays stopped, because {source} has lost {', '.join(self.step.lost)}. "
-                f"Run quorate.swarm.restore_data with restore_data={selected}."
-            )
         if self.is_abandoned:
+            selected = ",".join(f"service/{service.name}" for service in self._move.services if service.is_restarted)
+            restore = f"ansible-playbook quorate.swarm.restore_data -e restore_data={selected}"
+            if self.step.lost:
+                return f"{names} stays stopped, because {source} has lost {', '.join(self.step.lost)}. Restore it: {restore}"
             return (
                 f"{names} stays stopped. Its data is on the former node {source}, possibly under a name with .before-move. "
-                "If that is lost, run quorate.swarm.restore_data."
+                f"If that is lost, restore it: {restore}"
             )
         if self.is_settled and not self.succeeded("forgotten"):
             return " ".join(
@@ -277,7 +288,7 @@ class MoveCourse:
         if self._had_served or self._was_tried("started"):
             return (
                 f"The current data of {names} is on {target}, where it may have accepted writes. "
-                f"Run the same command again to finish the move. {DISCARD_WRITES}."
+                f"Run the same command again to finish the move. {DISCARD_WRITES}"
             )
         return f"{names} may be STOPPED; no data is lost. {_AGAIN}"
 

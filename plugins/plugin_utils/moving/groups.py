@@ -28,8 +28,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.spread import judge
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import ServiceSlot, TaskLayout
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
-SEE_HEALTH = "Run quorate.swarm.health, and follow its advice"
+SEE_HEALTH = "To see what to do about it, run: ansible-playbook quorate.swarm.health"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,7 +55,7 @@ def require_seen(layout: TaskLayout, node_id: str, attempted: str) -> None:
     swarm = layout.swarm
     if node_id not in swarm.facts:
         cause = f"the data on {layout.name(node_id)} cannot be read: {swarm.why_unseen(node_id)}"
-        remedy = "Run it on all managers and workers. If that node is lost, use quorate.swarm.restore_data"
+        remedy = "Bring that host back, and include it in the run. If it is gone for good, restore the data instead of moving it"
         raise Refused(attempted, cause, remedy)
 
 
@@ -153,7 +154,10 @@ def require_movable(layout: TaskLayout, group: MoveGroup, *, bind_mounts: bool) 
         if "{{" in data.source:
             raise Refused(group.attempted, f"the template in {data} is not supported", "Use a fixed or a per-slot name")
         if data.kind != "volume" and not bind_mounts:
-            remedy = "To move that path of the host too, add -e move_data_bind_mounts=true. Or list it in swarm_disposable_volumes"
+            remedy = (
+                "To move that path of the host too, add -e move_data_bind_mounts=true. If its content is not needed, "
+                f"add {as_options({'swarm_disposable_volumes': with_disposable(layout, data.source)})}"
+            )
             raise Refused(group.attempted, f"it has the {data} on {layout.name(group.source)}", remedy)
     for name in group.services:
         _require_settled(layout, name, group.attempted)
@@ -166,6 +170,11 @@ def require_movable(layout: TaskLayout, group: MoveGroup, *, bind_mounts: bool) 
             raise Refused(
                 group.attempted, cause, "Remove that mount, or keep that service off this node by a constraint"
             )
+
+
+def with_disposable(layout: TaskLayout, source: str) -> str:
+    """The value of swarm_disposable_volumes with one more volume or path. An option -e replaces the inventory's list."""
+    return ",".join([*layout.swarm.workloads.policy.disposable, source])
 
 
 def require_with_data(layout: TaskLayout, task: TaskData) -> None:
@@ -184,7 +193,7 @@ def _require_settled(layout: TaskLayout, name: str, attempted: str) -> None:
     is_halted = update_state(service).endswith("paused") and layout.activities[name] is not Activity.RUNNING
     if update_state(service) not in ("", "completed", "rollback_completed") and not is_halted:
         cause = f"the update of service {name} is not finished ({update_state(service)})"
-        raise Refused(attempted, cause, "Wait for it, or run docker service rollback")
+        raise Refused(attempted, cause, "Wait for it, or roll it back")
     for slot, task in layout.located.items():
         if slot.service != name:
             continue
@@ -206,7 +215,7 @@ def _require_restartable(layout: TaskLayout, name: str, group: MoveGroup) -> Non
     is_per_slot = any("Task.Slot" in mount["Source"] for mount in layout.swarm.services[name].mounts)
     if is_per_slot and sorted(nodes) != list(range(1, replicas_of(spec) + 1)):
         cause = f"service {name} has volumes per slot, and lacks tasks in the slots 1 to {max(nodes)}"
-        raise Refused(group.attempted, cause, f"Fill the gaps first: docker service scale {name}={max(nodes)}")
+        raise Refused(group.attempted, cause, f"Scale it to {max(nodes)} replicas first")
     if len(nodes) != max(replicas_of(spec), 1):
         raise Refused(group.attempted, f"service {name} is being scaled", "Run again when all its tasks exist")
     usable = {place.node.id for place in layout.swarm.workloads.places if may_run(place, {})}

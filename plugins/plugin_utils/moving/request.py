@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import (
     ObjectName,
     nearest_names,
@@ -70,5 +71,6 @@ def node_named(swarm: SwarmData, name: str, variable: str) -> str:
         (swarm.nodes[key] for key, host in swarm.hosts.items() if host == name), None
     )
     if node is None:
-        raise Refused(ATTEMPTED, f"the swarm has no node {name}", f"Correct {variable}; see docker node ls")
+        names = abridged(sorted(swarm.hosts.get(key, known.hostname) for key, known in swarm.nodes.items()))
+        raise Refused(ATTEMPTED, f"the swarm has no node {name}; its nodes are {names}", f"Correct {variable}")
     return node.id

@@ -14,6 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
+    CANCEL_MOVE,
+    CONTINUE_MOVE,
     DISCARD_WRITES,
     Move,
     MovedService,
@@ -86,7 +88,7 @@ def step_of(
         return _way_back(layout, step)
     _require_answers(step, [target] if move.may_be_in_place else [source, target])
     if lost and not move.may_be_in_place:
-        remedy = "Put it back. Or give the move up with move_data_cancel=true, and run quorate.swarm.restore_data"
+        remedy = f"Put it back. Or give the move up, so that you can restore the data: {CANCEL_MOVE}"
         raise Refused(f"finish the move of {step.title}", f"{source.name} has lost {', '.join(lost)}", remedy)
     return dataclasses.replace(step, begins_with="place" if move.may_be_in_place else "copy")
 
@@ -124,10 +126,14 @@ def _require_target_dispensable(layout: TaskLayout, step: MoveStep) -> None:
     tasks = [task for service in services for task in service.facts.tasks]
     is_newer = move.phase is MovePhase.STARTED or move.has_served or may_have_written_to_target(move, specs, tasks)
     cause = f"the current data is on {step.target.name}"
-    finish = "Run again without move_data_cancel to finish the move"
+    finish = f"To finish the move, run: {CONTINUE_MOVE}"
     if step.source.is_removed or step.lost:
         if not step.target.is_removed and (step.source.is_removed or not step.discards_writes):
-            give_up = ". If the target has lost it too, add -e move_data_discard_writes=true" if step.lost else ""
+            give_up = (
+                f". If the target has lost it too, run: {CANCEL_MOVE} -e move_data_discard_writes=true"
+                if step.lost
+                else ""
+            )
             raise Refused(attempted, f"{cause}, and the source no longer has a copy", finish + give_up)
     elif is_newer and not step.discards_writes:
         raise Refused(attempted, cause, DISCARD_WRITES if step.target.is_removed else f"{finish}. {DISCARD_WRITES}")
@@ -138,11 +144,11 @@ def _require_answers(step: MoveStep, ends: t.Iterable[End]) -> None:
         if end.answers:
             continue
         remedy = (
-            "Bring that host back, and run again. If it is lost for good, remove it with quorate.swarm.remove_node, "
-            "and run quorate.swarm.move_data with move_data_cancel=true"
+            "Bring that host back, and run again. If it is gone for good, remove its node: "
+            f"ansible-playbook quorate.swarm.remove_node -e remove_node_node={end.name}. Then cancel the move: {CANCEL_MOVE}"
         )
         if not step.move.has_stopped or (end is step.target and not step.move.may_be_in_place):
-            remedy = "Bring that host back, or run quorate.swarm.move_data with move_data_cancel=true"
+            remedy = f"Bring that host back, and run again. Or cancel the move: {CANCEL_MOVE}"
         raise Refused(f"finish the move of {step.title}", f"{end.name} does not answer", remedy)
 
 
@@ -192,7 +198,7 @@ def _service_lines(step: MoveStep) -> t.Iterator[str]:
         if service.activity is Activity.FINISHED:
             yield (
                 f"  job {service.name} has finished, and will be scaled to 0, because a new constraint would run it again. "
-                f"To run it on {step.target.name} instead, list it in swarm_rerun_jobs"
+                f"To run it on {step.target.name} instead, add -e swarm_rerun_jobs={service.name}"
             )
         elif service.activity is Activity.RESTING:
             yield f"  job {service.name} will run on {step.target.name} right after the move, and will not be waited for"

@@ -30,12 +30,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import IN_MAINTENANCE
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
-from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import MoveGroup
+from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import MoveGroup, with_disposable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import ServiceSlot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.pins import pinned, without_pins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.scope import MoveScope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.staying import missing_volume, staying_paths
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 #: The results of swarm_data_move with the state inspected, by host.
 Inspections = t.Mapping[str, Outcome[DataMoveResult]]
@@ -171,7 +172,9 @@ class Targets:
         if len(self._places) == 1:
             return Refused(group.attempted, "the swarm has no other node", "Add one with quorate.swarm.bootstrap")
         if not obstacles:
-            return Refused(group.attempted, "data leaves every node", "Add a node, or name one in move_data_target")
+            return Refused(
+                group.attempted, "data leaves every node", "Add a node, or choose one: add -e move_data_target=NODE"
+            )
         reasons = [f"{self._layout.name(key)}: {text.rstrip('.')}" for key, text in obstacles.items()]
         more = f". {len(reasons) - _MOST_NODES} more nodes are not shown" if len(reasons) > _MOST_NODES else ""
         return Refused(group.attempted, f"no node can take it. {'. '.join(reasons[:_MOST_NODES])}{more}")
@@ -197,7 +200,8 @@ class Targets:
             if not qualifies(place, with_constraints(spec, [])["TaskTemplate"]):
                 return f"it lacks the platform or a plugin of service {name}"
         if not self._scope.target and not place.has(_ARCHITECTURE, architecture):
-            return f"the data was written on {architecture}. If it is portable, name this node in move_data_target"
+            option = f"-e move_data_target={self._layout.name(node_id)}"
+            return f"the data was written on {architecture}. If it is portable, add {option}"
         return missing_volume(self._layout, group, node_id)
 
     def _crowding(self, group: MoveGroup, node_id: str, tasks: t.Iterable[Task]) -> str:
@@ -257,7 +261,8 @@ class Targets:
             elif path.needs_files and path.target in target.empty_paths and path.source not in source.empty_paths:
                 yield (
                     f"it has no files in {path.target}, which is mounted and does not move. "
-                    "Copy them there, or list that path in swarm_disposable_volumes"
+                    "Copy them there. If they are not needed, add "
+                    + as_options({"swarm_disposable_volumes": with_disposable(self._layout, path.source)})
                 )
 
     def _has_broken_service(self, group: MoveGroup) -> bool:

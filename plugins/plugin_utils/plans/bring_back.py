@@ -7,11 +7,13 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, ObjectOutcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bring_back import BringBackOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
 
@@ -42,9 +44,12 @@ def ask(play: Play) -> Preview:
     intent = _intent(found)
     lines += omissions
     if not intent:
-        verdict = "Nothing will be created" if omissions else "All requested objects exist"
-        lines.append(f"{verdict}. To revert a changed service, give its full name and set swarm_archive.")
-        return Preview(lines=lines, failures=recreation.left_stopped_failures(found))
+        verdict = "Nothing was created." if omissions else "All requested objects exist, so nothing was changed."
+        lines += [
+            detail(verdict),
+            "To revert a changed service, add -e bring_back=service/NAME -e swarm_archive=ARCHIVE",
+        ]
+        return Preview(lines=lines, failures=recreation.left_stopped_failures(found), verdict=[verdict])
     return Preview(lines=lines, intent=intent, missing=True)
 
 
@@ -77,11 +82,13 @@ def report(play: Play) -> Plan:
     """Report what was created, and what differs from the original."""
     outcome = recreation.manager_outcome(play, "made")
     result = outcome.read_as(BringBackResult)
-    summary = Plan(lines=recreation.result_lines(play, result))
+    summary = Plan(lines=recreation.result_lines(play, result), verdict=[recreation.verdict(result)])
     if outcome.cause:
         # By name: once a part of a stack is back, the rest looks as if it had been dropped from the stack.
         remaining = ",".join(recreation.selector_of(entry) for entry in result.objects if entry.created is False)
-        remedy = f"Run again with bring_back={remaining}." if remaining else recreation.RUN_AGAIN
+        remedy = (
+            f"To create the rest, add {as_options({'bring_back': remaining})}" if remaining else recreation.RUN_AGAIN
+        )
         summary.failures.append(f"{outcome.cause}. {remedy}")
     return summary
 

@@ -38,9 +38,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import 
     unfinished_lines,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import Targets, lost_data, source_inquiries
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_data import MoveDataOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, NextStep, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
@@ -50,8 +50,10 @@ PLANNER = Planner(subject=Subject.of_managers("__move_data_info"))
 _HOST_SETTINGS = ("__move_data_settings",)
 _SCOPE = ["__move_data_info", "__swarm_move_request"]
 _PROGRESS = ["__swarm_moves", "__move_data_progress"]
-_BACK_UP = "Make a backup now, with quorate.swarm.backup_data: earlier ones have the data and the constraints on the former nodes"
-_BACK_UP_NOW = NextStep("back up the data on its new nodes", "ansible-playbook quorate.swarm.backup_data")
+_BACK_UP = (
+    "back up the data, because earlier recovery points have it on the former nodes: "
+    "ansible-playbook quorate.swarm.backup_data"
+)
 _OUTCOMES = {
     "moved": "Completed the move of",
     "returned": "Cancelled the move of",
@@ -121,7 +123,9 @@ def request(play: Play) -> MoveRequest:
         raise Refused(ATTEMPTED, "nothing is named, and no move is unfinished", NAME_IT)
     if options.discard_writes and not options.cancel:
         raise Refused(
-            ATTEMPTED, "move_data_discard_writes applies only to a cancellation", "Add -e move_data_cancel=true"
+            ATTEMPTED,
+            "move_data_discard_writes applies only to a cancellation",
+            "To cancel the move, add -e move_data_cancel=true",
         )
     return parse_request(options, swarm)
 
@@ -166,7 +170,9 @@ def plan(play: Play) -> MovePlan:
         planned.moves.append(step_of(scope.layout, choice.move))
         planned.lines += [*new_lines(planned.moves[-1], choice), *hold_lines(planned.moves[-1], before)]
     if not planned.moves:
-        planned.lines.append("No move is unfinished" if cancels else "No data needs to move")
+        result = "No move is unfinished" if cancels else "No data needs to move"
+        planned.lines.append(detail(result))
+        planned.verdict = [f"{result}, so nothing was changed."]
     planned.lines += [warning(text) for text in warnings]
     if names := ", ".join(scope.left_out()):
         planned.reminders = [
@@ -225,10 +231,20 @@ def progress(play: Play) -> MoveProgress:
     remaining = play.required("moves", MovePlan).moves[len(moves) :]
     if failures and remaining:
         failures.append(f"Not begun: {'; '.join(step.title for step in remaining)}.")
-    lines = list(course.lines())
+    result = MoveProgress(moves=moves, lines=list(course.lines()), failures=failures, stats=MoveDataStats(False, moves))
+    result.closing_warnings = list(course.reminders())
     if (failures or not remaining) and any(move.outcome == "moved" for move in moves):
-        lines.append(_BACK_UP)
-    return MoveProgress(moves=moves, lines=lines, failures=failures, stats=MoveDataStats(False, moves))
+        result.closing_warnings.append(to_do(_BACK_UP))
+    if failures:
+        result.verdict = _verdict(moves)
+    return result
+
+
+def _verdict(moves: t.Iterable[MoveReport]) -> list[str]:
+    return [
+        f"{_OUTCOMES[move.outcome]} {', '.join(move.services) or 'the data'} from {move.source} to {move.target}."
+        for move in moves
+    ]
 
 
 def expected_applications(play: Play) -> Expected:
@@ -260,10 +276,5 @@ def report(play: Play) -> Plan:
     """Report the moves. The run succeeds only if the application check has passed."""
     failures = play.required("applications", ApplicationsPlan).failures
     stats = MoveDataStats(not failures, play.required("progress", MoveProgress).moves)
-    summary = Plan(lines=play.required("moves", MovePlan).reminders, failures=failures, stats=stats)
-    summary.verdict = [
-        f"{_OUTCOMES[move.outcome]} {', '.join(move.services) or 'the data'} from {move.source} to {move.target}"
-        for move in stats.moves
-    ]
-    summary.next_step = _BACK_UP_NOW if any(move.outcome == "moved" for move in stats.moves) else CHECK_HEALTH
-    return summary
+    reminders = play.required("moves", MovePlan).reminders
+    return Plan(lines=reminders, failures=failures, stats=stats, verdict=_verdict(stats.moves), next_step=CHECK_HEALTH)

@@ -32,6 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addres
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import HeldNode, JoinStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_manager import MoveManagerOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
@@ -43,6 +44,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage impo
     moved_in_outage,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, silent_workers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 
 def _subject(play: Play) -> list[str]:
@@ -149,24 +151,41 @@ def plan(play: Play) -> SelectionPlan:
     if result.moves:
         intents.append("Its tasks will stop meanwhile." if len(intents) == 1 else "Their tasks will stop meanwhile.")
     unmoved = [host for host in named if host not in (*result.moves, *result.alone)]
-    result.lines += [f"{host} already has its Raft address, so there is nothing to do" for host in unmoved]
+    notes = [f"{host} already has its Raft address, so there is nothing to do" for host in unmoved]
     result.unchecked = [] if named else _unchecked(play)
     if not intents and not named and not result.unchecked:
-        result.lines.append("Every manager already has its Raft address, so there is nothing to do")
+        notes.append("Every manager already has its Raft address, so there is nothing to do")
+    if intents or result.failures:
+        result.lines += notes
+    else:
+        result.lines += map(detail, notes)
+        result.verdict = [f"{note}." for note in notes]
+    if lacking := [host for host in (*result.alone, *result.moves) if _lacks_address(play, host)]:
+        result.lines.append(
+            f"If the old address of {', '.join(lacking)} is only down, as that of a VPN can be, bring it back instead"
+        )
     result.intent = " ".join(intents)
     return result
+
+
+def _lacks_address(play: Play, host: str) -> bool:
+    return lacks_raft_address(play.latest("swarm_managers_group")[host], play.address_of(host))
 
 
 def _unchecked(play: Play) -> list[str]:
     """Name the managers that have not answered, unless their swarm reaches them or they are declared lost."""
     infos = _participants(play)
     reachable = {place for info in infos.values() for node in info.nodes if node.is_reachable for place in node.places}
-    remedy = "Repair the host and run again, or list it in move_manager_lost_managers"
-    return [
-        f"Could not check the address of {host}: {info.why}. {remedy}."
+    silent = {
+        host: info
         for host, info in infos.items()
         if host in play.hosts and info.is_silent and info.aliases.isdisjoint(reachable)
-    ]
+    }
+    lost = ",".join([*play.options_for(MoveManagerOptions).lost_managers, *silent])
+    remedy = (
+        f"Bring it back, and run again. If it is gone for good, add {as_options({'move_manager_lost_managers': lost})}"
+    )
+    return [f"Could not check the address of {host}: {info.why}. {remedy}" for host, info in silent.items()]
 
 
 def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[str]:
@@ -198,7 +217,9 @@ def verify_alone(play: Play) -> Plan:
     moved = single_manager_move.report(play)
     holds = hold_report(play)
     silent = silent_workers(play, final_view(play).nodes)
-    return Plan(lines=[*moved.lines, *silent, *holds.lines], failures=[*moved.failures, *holds.failures])
+    moved.lines += [*silent, *holds.lines]
+    moved.failures += holds.failures
+    return moved
 
 
 @PLANNER.phase(required=["__swarm_moving", "__swarm_info"], ignored=["__swarm_later"])
@@ -213,7 +234,7 @@ def prepare(play: Play) -> PreparationPlan:
     manager = step.through or host
     has_holds = hold_tasks or has_outage_holds(infos[manager])
     return PreparationPlan(
-        lines=[f"Will add the old raft address to {', '.join(step.lend)} temporarily"] if step.lend else [],
+        lines=[detail(f"Will add the old raft address to {', '.join(step.lend)} temporarily")] if step.lend else [],
         old=step.old,
         add_address_on=list(step.lend),
         interface=interface,
@@ -250,7 +271,7 @@ def move(play: Play) -> ManagerMovePlan:
         result.holds = join.holds
         result.demote = next((node.id for node in step.former if node.manager), "")
     if step.through:
-        result.lines.append(f"{host} will leave, and join {step.through} at {step.own}")
+        result.lines.append(detail(f"{host} will leave, and join {step.through} at {step.own}"))
     return result
 
 
@@ -274,7 +295,7 @@ def verify(play: Play) -> Plan:
         return Plan(failures=[f"The move of {host} is incomplete: {problems}. {remedy}."])
     lines, failures = joining.outcome(play)
     moved = f"{host} is a manager at {address}" + (f", and {old} is no longer in use" if old else "")
-    return Plan(lines=[moved, *lines], failures=failures)
+    return Plan(lines=[detail(moved), *lines], failures=failures, verdict=[f"The move is complete: {moved}."])
 
 
 def _named_hosts(play: Play) -> list[str]:

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import (
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import other_swarm, swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rejoin_manager import RejoinManagerOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -31,6 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import JoinEndpoint, Swarm
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 
 def _subject(play: Play) -> list[str]:
@@ -93,7 +95,8 @@ def plan(play: Play) -> RejoinPlan:
     lines, intent = describe(target, info, swarm, replaced)
     raft_address = swarm.view.raft_address
     return RejoinPlan(
-        lines=[*lines, *join.lines],
+        lines=[*map(detail, lines), *join.lines],
+        verdict=[] if intent else [f"Nothing was changed. {lines[0]}"],
         demote=node_refs(demote),
         joining={target: join.step} if intent else {},
         holds=join.holds,
@@ -138,7 +141,11 @@ def report(play: Play) -> Plan:
     cause = play.outcome("demoted", object).cause or joining.join_failure(play, target)
     if is_back and not cause:
         lines, failures = joining.outcome(play)
-        return Plan(lines=[f"{target} is a reachable manager", *lines, quorum_line(end)], failures=failures)
+        return Plan(
+            lines=[detail(f"{target} is a reachable manager"), *lines, detail(quorum_line(end))],
+            failures=failures,
+            verdict=[f"{target} has rejoined the swarm as a manager.", f"  {quorum_line(end)}"],
+        )
     if is_back:
         outcome = "It is a manager again, as before."
     else:
@@ -152,7 +159,8 @@ def _require_host(infos: HostInfos, target: str) -> HostInfo:
     info = infos[target]
     if info.is_silent:
         remedy = (
-            f"Repair the host. If it is permanently lost, run quorate.swarm.remove_node with remove_node_node={target}"
+            "Bring the host back. If it is gone for good, remove its node: "
+            f"ansible-playbook quorate.swarm.remove_node {as_options({'remove_node_node': target})}"
         )
         raise _refused(target, f"{info.why}, and only the host itself can leave and join", remedy)
     return info
@@ -170,16 +178,17 @@ def _describe_rejoin(target: str, info: HostInfo, swarm: Swarm, replaced: list[N
     if info.state == "inactive":
         action = f"join swarm {swarm.cluster_id} as a manager"
     else:
-        action = f"leave swarm {swarm.cluster_id} and rejoin it. Its tasks will stop, and its state will be deleted or quarantined"
+        action = f"leave swarm {swarm.cluster_id} and rejoin it. Its tasks will stop, and its state will be deleted or set aside"
     intent = f"{target} ({info.why}) will {action}."
     if replaced:
-        intent += f" It will replace {', '.join(node.name for node in replaced)}, keeping the labels and availability."
-    return [f"{target}: {info.why}", f"Will join {target} to swarm {swarm.cluster_id} through {swarm.host}"], intent
+        intent += " It will keep its labels and availability."
+    lines = [f"{target}: {info.why}", f"Will join {target} to swarm {swarm.cluster_id} through {swarm.host}"]
+    return [*lines, *(f"Will replace {node.name}" for node in replaced)], intent
 
 
 def _describe_cleanup(target: str, info: HostInfo, swarm: Swarm, replaced: list[Node]) -> tuple[list[str], str]:
     """Return the plan's lines and intent for a healthy manager. The intent is empty if nothing is left to do."""
-    healthy = f"{target}: it is a reachable manager"
+    healthy = f"{target} is a reachable manager"
     if replaced:
         names = ", ".join(node.name for node in replaced)
         intent = f"{target} will replace its former nodes, and inherit their labels and availability if it has none."
@@ -187,7 +196,7 @@ def _describe_cleanup(target: str, info: HostInfo, swarm: Swarm, replaced: list[
     if joining.unfinished_rejoin(info, swarm.cluster_id):
         intent = f"The held tasks of {target} will be released, and its containers reconnected."
         return [f"{healthy}, but its rejoin was interrupted"], intent
-    return [f"{healthy}. Set rejoin_manager_even_if_healthy to rejoin it anyway"], ""
+    return [f"{healthy}. To rejoin it anyway, add -e rejoin_manager_even_if_healthy=true"], ""
 
 
 def _is_former(info: HostInfo, node: Node) -> bool:

@@ -19,17 +19,19 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest imp
     time_of_name,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since, has_expired, moment
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import CaResult, RootCa
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import CopyDestination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.later_backup import require_possible_backup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import require_escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.renew_trust import RenewTrustOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -40,6 +42,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import
 PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__renew_trust_info"])
 _ATTEMPTED = "renew the root CA, the join tokens and the unlock key"
+_BACK_UP_DATA = (
+    "if you use recovery points, make a new one, because restoring an older one makes the old CA and tokens valid again: "
+    "ansible-playbook quorate.swarm.backup_data"
+)
 #: Seconds by which the certificate of a root CA may be dated before its creation.
 _BACKDATED = 360
 
@@ -64,7 +70,7 @@ class ArchivesPlan(Plan):
     backup: list[str]  #: the hosts of the swarms that have no archive with their current keys
 
 
-@PLANNER.phase(required=["__renew_trust_info"])
+@PLANNER.phase(required=["__renew_trust_info", "__renew_trust_tried"])
 def plan(play: Play) -> RenewalPlan:
     """Check that every node is available, and select the swarms to renew."""
     swarms = swarms_of(play.infos)
@@ -84,25 +90,44 @@ def plan(play: Play) -> RenewalPlan:
         if not is_rotating and age < own.options_for(RenewTrustOptions).older_than:
             result.lines.append(
                 f"swarm {swarm.cluster_id}: its root CA is {age:.1f} days old and will be kept. "
-                "Set renew_trust_older_than to 0 to renew it anyway"
+                "To renew it anyway, add -e renew_trust_older_than=0"
             )
             continue
         if play.lacks_confirmation(swarm.infos):
-            remedy = "Set renew_trust_confirmed to true for it, or leave it out with --limit. Nothing was changed"
+            remedy = "Nothing was changed. Renew one swarm at a time, with --limit"
             raise Refused(_ATTEMPTED, f"it is not confirmed for swarm {swarm.cluster_id}", remedy)
-        renewed.append(f"{swarm.cluster_id} ({', '.join(swarm.infos)})")
+        if cluster and cluster.spec.external_cas:
+            cause = f"an external CA issues the certificates of swarm {swarm.cluster_id}"
+            raise Refused(_ATTEMPTED, cause, "Nothing was changed. Rotate the root CA there")
+        has_autolock = cluster is not None and cluster.autolock
+        if has_autolock:
+            _require_rotatable_key(own, swarm)
+            result.unlock_keys[swarm.cluster_id] = ""
+        require_possible_backup(own, swarm, _ATTEMPTED)
+        renewed.append(f"Swarm {swarm.cluster_id} ({abridged(list(swarm.infos))}) will get {_new_keys(swarm)}.")
         result.steps[str(swarm.host)] = swarm.cluster_id
         result.former.update(dict.fromkeys(swarm.infos, root_ca.root_ca_sha256))
-        if cluster and cluster.autolock:
-            require_escrow(own, _ATTEMPTED)
-            result.unlock_keys[swarm.cluster_id] = ""
     if renewed:
-        result.intent = (
-            f"Swarm {' and '.join(renewed)} will get a new root CA, new join tokens and, with autolock, a new unlock key. "
-            "Afterwards old join tokens will be rejected, so scripts and templates will need the new ones. "
-            "Older archives will need the old unlock keys, which stay in the escrow."
-        )
+        renewed.append("A backup will follow. The old join tokens will be rejected.")
+    if result.unlock_keys:
+        renewed.append("Older archives will need the old unlock keys, which stay in the escrow.")
+    result.intent = " ".join(renewed)
     return result
+
+
+def _require_rotatable_key(play: Play, swarm: Swarm) -> None:
+    """Raise Refused if the rotation of the unlock key has failed in check mode, for example on its escrow."""
+    require_escrow(play, _ATTEMPTED)
+    for host, outcome in play.outcomes("tried", object).items():
+        if host in swarm.infos and outcome.cause:
+            raise Refused(_ATTEMPTED, f"{host}: {outcome.cause}", "Nothing was changed")
+
+
+def _new_keys(swarm: Swarm) -> str:
+    cluster = swarm.view.facts.cluster
+    if cluster and cluster.autolock:
+        return "a new root CA, new join tokens and a new unlock key"
+    return "a new root CA and new join tokens"
 
 
 @PLANNER.phase(required=["__renew_trust_made", "__renew_trust_now"])
@@ -121,15 +146,18 @@ def prove(play: Play) -> Plan:
         elif _was_renewed(play.outcomes("made", CaResult), swarm):
             root_ca = _root_ca(swarm)
             result.lines.append(
-                f"swarm {swarm.cluster_id}: {', '.join(swarm.infos)} have certificates of the root CA "
-                f"{root_ca.root_ca_sha256[:16]}… of {root_ca.root_ca_issued}. "
-                "Both join tokens belong to it, so older ones are refused"
+                detail(
+                    f"swarm {swarm.cluster_id}: {', '.join(swarm.infos)} have certificates of the root CA "
+                    f"{root_ca.root_ca_sha256[:16]}… of {root_ca.root_ca_issued}. "
+                    "Both join tokens belong to it, so older ones are refused"
+                )
             )
+            result.verdict.append(f"Swarm {swarm.cluster_id} has {_new_keys(swarm)}. Every node has a new certificate.")
+            result.closing_warnings = [to_do("put the new join tokens into your scripts and host templates.")]
         else:
-            result.lines.append(
-                f"swarm {swarm.cluster_id}: nothing was renewed. It keeps its root CA of {_root_ca(swarm).root_ca_issued}, "
-                "its join tokens and its unlock key"
-            )
+            kept = f"its root CA of {_root_ca(swarm).root_ca_issued}, its join tokens and its unlock key"
+            result.lines.append(detail(f"swarm {swarm.cluster_id}: nothing was renewed. It keeps {kept}"))
+            result.verdict.append(f"Swarm {swarm.cluster_id} was not renewed. It keeps {kept}.")
     return result
 
 
@@ -162,12 +190,7 @@ def archives(play: Play) -> ArchivesPlan:
         if needs_backup:
             result.backup += swarm.infos
         if _was_renewed(play.outcomes("made", CaResult), swarm) or needs_backup:
-            result.closing_warnings.append(
-                warning(
-                    f"swarm {swarm.cluster_id}: if it has recovery points, run quorate.swarm.backup_data now. "
-                    "Restoring an existing point makes the old CA and tokens valid again"
-                )
-            )
+            result.closing_warnings = [to_do(_BACK_UP_DATA)]
     return result
 
 

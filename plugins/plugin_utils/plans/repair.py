@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult, WorkerIdentities
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
@@ -15,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.successor_data import is_parked
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.repair import RepairOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
@@ -27,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import (
     REJOIN_OPTIONAL,
     REJOIN_REQUIRED,
+    final_view,
     report_rejoins,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
@@ -36,7 +39,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import (
     second_manager,
     selection,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import CHECK_MOUNT
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import CHECK_MOUNT, RECOVER_QUORUM
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import (
     ATTEMPTED,
     UNCHANGED,
@@ -65,7 +68,6 @@ def _subject(play: Play) -> list[str]:
 
 
 PLANNER = Planner(subject=Subject(_subject, ["__repair_info", "__repair_diagnosis"]))
-_RECOVER = "Bring the other managers back, or run: ansible-playbook quorate.swarm.recover_quorum"
 
 
 @PLANNER.phase(required=["__repair_info"])
@@ -104,17 +106,21 @@ def select(play: Play) -> RepairPlan:
 
 def _remaining_option(play: Play, cluster_id: str, diagnoses: Diagnoses) -> str:
     managers = play.latest("swarm_managers_group")
-    silent = [host for host, info in managers.items() if info.is_silent and host not in _lost_hosts(play)]
-    if silent:
+    silent = _silent_managers(play)
+    if unheard := [host for host in silent if host not in _lost_hosts(play)]:
         return (
-            f"{UNCHANGED}. These managers did not answer, and may have the state: {', '.join(silent)}. Include them in the "
-            "run, or name them in repair_lost_managers"
+            f"{UNCHANGED}. These managers did not answer, and may have the state: {', '.join(unheard)}. Bring them back, "
+            f"and include them in the run. If they are gone for good, add -e repair_lost_managers={','.join(silent)}"
         )
     answering = sorted(
         (host for host, info in managers.items() if not info.is_silent), key=lambda host: host not in diagnoses
     )
     option = description.remaining_option(next(iter(answering), "HOST"), description.newest_archive(play, cluster_id))
     return option if diagnoses else f"{CHECK_MOUNT}. {option}"
+
+
+def _silent_managers(play: Play) -> list[str]:
+    return [host for host, info in play.latest("swarm_managers_group").items() if info.is_silent]
 
 
 def _require_clocks(play: Play, diagnoses: Diagnoses) -> None:
@@ -165,8 +171,10 @@ def _without_damage(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> Rep
     if not choice.through and (choice.stays_leaderless or not result.tidy):
         cause = f"no state is damaged, but no manager has a quorum ({describe_states(play.infos)})"
         if any(info.state == "locked" for info in play.infos.values()):
-            raise Refused(ATTEMPTED, cause, "Run: ansible-playbook quorate.swarm.unlock")
-        raise Refused(ATTEMPTED, cause, "Run quorate.swarm.recover_quorum, which first starts stopped engines")
+            raise Refused(ATTEMPTED, cause, "Unlock the managers: ansible-playbook quorate.swarm.unlock")
+        raise Refused(
+            ATTEMPTED, cause, f"A recovery first starts stopped engines. To see its plan, run: {RECOVER_QUORUM}"
+        )
     if result.tidy or result.temporary_managers or _has_absent_nodes(play, choice, diagnoses):
         result.lines.append("No state is damaged, but not all nodes or services are back")
         result.intent = _intent(result)
@@ -180,7 +188,8 @@ def _without_damage(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> Rep
         )
     else:
         hosts = selection.all_diagnoses(play.outcomes("diagnosis", RepairResult))
-        result.lines.append(f"No damage was found on {', '.join(hosts)}, so there is nothing to repair")
+        result.verdict = [f"No damage was found on {abridged(list(hosts))}, so there is nothing to repair."]
+        result.lines += map(detail, result.verdict)
     return result
 
 
@@ -257,7 +266,7 @@ def _add_loss(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
     if loss and loss.drops_committed and not play.options_for(RepairOptions).allow_dropping_committed:
         result.failures.append(
             f"The damage is in the middle of the raft log of {choice.alone}, so a repair drops the committed changes listed "
-            "above. Nothing was changed. To accept that, set repair_allow_dropping_committed and repair_confirmed to true."
+            "above. Nothing was changed. To accept that, add -e repair_allow_dropping_committed=true"
         )
 
 
@@ -294,24 +303,43 @@ def joined(play: Play) -> Plan:
     )
 
 
-@PLANNER.phase(required=["__repair_plan", "__repair_of_members", "__repair_alone"], optional=["__repair_of_workers"])
+@PLANNER.phase(
+    required=["__repair_info", "__repair_plan", "__repair_of_members", "__repair_alone"],
+    optional=["__repair_of_workers"],
+    ignored=["__swarm_later"],
+)
 def repaired(play: Play) -> Plan:
     """Report each repair at once, because a later step may fail."""
     planned = _planned(play)
     result = Plan()
+    repairs = {}
     for name in ("of_workers", "of_members"):
         for host, outcome in play.outcomes(name, RepairResult).items():
             if outcome.value:
-                result.lines += outcomes.repaired_lines(host, outcome.value)
+                repairs[host] = outcome.value
             elif host in planned.choice.workers:
                 result.lines.append(f"{host}: {outcome.cause}. It will join again if it stays away")
             elif host in planned.choice.members:
                 result.failures.append(f"{host}: {outcome.cause}.")
     if alone := play.outcome("alone", RepairResult).value:
-        result.lines += outcomes.repaired_lines(planned.choice.alone, alone)
+        repairs[planned.choice.alone] = alone
+    for host, repair in repairs.items():
+        result.lines += outcomes.repaired_lines(host, repair)
+    result.closing_warnings = outcomes.deletion_reminders(repairs)
     if planned.choice.stays_leaderless:
-        result.failures.append(f"Too few managers answer in this run to form a quorum. {_RECOVER}")
+        result.failures.append(_missing_majority(play))
+    if result.failures and repairs:
+        result.verdict = [f"Only the files of {', '.join(repairs)} were repaired."]
     return result
+
+
+def _missing_majority(play: Play) -> str:
+    silent = _silent_managers(play)
+    lost = f" -e recover_quorum_lost_managers={','.join(silent)}" if silent else ""
+    return (
+        "Too few managers answer in this run to form a quorum. Bring the others back. If they are gone for good, "
+        f"make sure that they stay off, and print the plan of a recovery: {RECOVER_QUORUM}{lost}"
+    )
 
 
 def expected_applications(play: Play) -> Expected:
@@ -339,4 +367,10 @@ def report(play: Play) -> RepairReport:
         lost_entries=alone.loss.entries if alone and alone.loss else 0,
         parked=parking.still_parked(play),
     )
-    return RepairReport(lines=[*rejoins.lines, *planned.address_warnings], failures=failures, stats=stats)
+    return RepairReport(
+        lines=[*rejoins.lines, *map(detail, planned.address_warnings)],
+        failures=failures,
+        stats=stats,
+        verdict=outcomes.verdict(choice, final_view(play), stats.lost_entries, is_good=stats.good),
+        closing_warnings=[*rejoins.closing_warnings, *planned.address_warnings],
+    )

@@ -10,6 +10,7 @@ import itertools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import (
     ObjectName,
     names_of,
@@ -28,19 +29,18 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restori
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.commands import needs_service_environment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.replay import ReplayOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.recreation import Preview, RecreationPlan, name_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
 PLANNER = Planner(settings=["data"], subject=Subject.of_managers("__swarm_info"))
 _ATTEMPTED = "replay an archive"
-_STUCK = (
-    "Provide what the service needs (for a missing node, see replay_nodes) and run again, or list it in replay_except."
-)
 
 
 @PLANNER.phase(required=["__swarm_info", "__swarm_point"])
@@ -48,7 +48,11 @@ def choose(play: Play) -> RecreationPlan:
     """Choose the manager that gets the archive and creates the objects."""
     chosen = chosen_point(play)
     if not play.shared.swarm_archive and not chosen:
-        raise Refused(_ATTEMPTED, "no archive is named", "Set swarm_archive, or swarm_recovery_point for the data too")
+        raise Refused(
+            _ATTEMPTED,
+            "no archive is named",
+            "Add -e swarm_archive=ARCHIVE. To get the data too, add -e swarm_recovery_point=latest instead",
+        )
     decided = recreation.choose_manager(play, _ATTEMPTED)
     decided.nodes = play.options_for(ReplayOptions).nodes
     if chosen:
@@ -92,7 +96,7 @@ def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
     for use in required_uses:
         if use.service in replayed and ".Service.ID" in use.template:
             cause = f"a volume of service {use.service} is named after its ID, which a new service does not have yet"
-            remedy = f"Add -e replay_except=service/{use.service}, deploy it, and run quorate.swarm.restore_data for it"
+            remedy = f"Deploy it yourself afterwards, and restore its data. {_to_leave_out(play, [use.service])}"
             raise Refused(_ATTEMPTED, cause, remedy)
 
     def is_wanted(services: t.Collection[str]) -> bool:
@@ -110,6 +114,15 @@ def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
         dataclasses.replace(storage, copies=[*storage.copies, *strayed.get(storage.node_id, ())])
         for storage in decided.host_storage
     ]
+
+
+def _to_leave_out(play: Play, services: t.Iterable[str]) -> str:
+    names = [*play.options_for(ReplayOptions).except_, *(f"service/{name}" for name in services)]
+    return f"To leave it out, add {as_options({'replay_except': ','.join(names)})}"
+
+
+def _stuck_remedy(play: Play, entries: t.Iterable[ObjectOutcome]) -> str:
+    return f"Provide what the service needs, and run again. {_to_leave_out(play, (entry.name for entry in entries))}"
 
 
 def _replayed_services(point: Point, options: ReplayOptions) -> set[str]:
@@ -136,6 +149,7 @@ def ask(play: Play) -> Preview:
     preview.failures = [*preview.failures, *checked.failures]
     if data.has_work(play):
         preview.restore_data = not play.check
+        preview.verdict = []
         preview.intent = f"{preview.intent} The data above will be restored first.".strip()
     found = recreation.dry_run(play).value
     if found and not preview.intent:
@@ -161,14 +175,15 @@ def _preview(play: Play) -> Preview:
     if intent:
         return Preview(lines=lines, intent=intent, missing=True)
     if details:
-        lines.append("Nothing to do. The differences above remain.")
+        verdict = "Nothing to do. The differences above remain."
     else:
-        lines.append(f"All objects in {'replay_only' if options.only else 'the archive'} exist in this swarm.")
-    stuck = [entry for entry in found.objects if options.start and entry.held and entry.cannot_run]
+        verdict = f"All objects in {'replay_only' if options.only else 'the archive'} exist in this swarm."
+    held = [entry for entry in found.objects if options.start and entry.held]
+    stuck = [entry for entry in held if entry.cannot_run and not entry.was_failing]
     failures = [
-        f"Could not start {name_of(entry)}: {entry.cannot_run}. {_STUCK}" for entry in stuck if not entry.was_failing
+        f"Could not start {name_of(entry)}: {entry.cannot_run}. {_stuck_remedy(play, stuck)}" for entry in stuck
     ]
-    return Preview(lines=lines, failures=failures)
+    return Preview(lines=[*lines, detail(verdict)], failures=failures, verdict=[verdict])
 
 
 def _object_lines(objects: t.Sequence[ObjectOutcome]) -> t.Iterator[str]:
@@ -202,10 +217,12 @@ def _intent(found: BringBackResult, *, start: bool) -> str:
     released = sum(entry.released for entry in found.objects)
     sentences = []
     if new:
-        sentences.append(f"Will create {new} object(s) of the archive in this swarm.")
-        sentences.append("Services will start." if start else "No service will start until replay_start is true.")
+        sentences.append(f"Will create {counted(new, 'object')} of the archive in this swarm.")
+        sentences.append(
+            "Services will start." if start else "No service will start, unless you add -e replay_start=true."
+        )
     if released:
-        sentences.append(f"Will start {released} service(s).")
+        sentences.append(f"Will start {counted(released, 'service')}.")
     if found.settings or any(node.changes for node in found.nodes or ()):
         sentences.append("Will change settings of nodes or of the swarm.")
     return " ".join([*sentences, *recreation.unfinished_work(found)])
@@ -220,6 +237,9 @@ def report(play: Play) -> Plan:
     asked = play.outcome("asked", Preview).value
     data = play.required("plan", RecreationPlan).data.outcome(play)
     summary = Plan() if asked and not asked.missing else _object_report(play, data.held_back)
+    if asked and asked.restore_data:
+        restored = "Not all data was restored." if data.problems else "The data was restored."
+        summary.verdict = [" ".join([restored, *summary.verdict])]
     summary.failures += data.problems
     report_older_data(summary, data.older)
     data.report_kept(summary)
@@ -236,9 +256,14 @@ def _object_report(play: Play, held_back: t.Container[str]) -> Plan:
     ]
     result = dataclasses.replace(result, left_out=left_out)
     summary = Plan(lines=[*recreation.result_lines(play, result), *_setting_lines(result, "got")])
+    summary.verdict = [recreation.verdict(result)]
+    if any(entry.held for entry in result.objects) and not play.options_for(ReplayOptions).start:
+        summary.closing_warnings.append(
+            to_do("start the services once their data is in place: run the same command, and add -e replay_start=true")
+        )
     if outcome.cause:
-        is_stuck = any(entry.cannot_run for entry in result.objects)
-        summary.failures.append(f"{outcome.cause}. {_STUCK if is_stuck else recreation.RUN_AGAIN}")
+        stuck = [entry for entry in result.objects if entry.cannot_run]
+        summary.failures.append(f"{outcome.cause}. {_stuck_remedy(play, stuck) if stuck else recreation.RUN_AGAIN}")
     return summary
 
 

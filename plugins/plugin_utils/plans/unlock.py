@@ -28,14 +28,18 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
     Severity,
+    brief_of,
+    detail,
     failed,
     prefixed,
     severity_of,
+    to_do,
     warning,
+    with_brief,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.unlock import UnlockOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS, strays, swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import (
@@ -47,6 +51,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage impo
 PLANNER = Planner(subject=EACH_SWARM)
 #: Seconds to wait for a leader. With one of three managers missing, it took up to 34.
 WAIT = 60
+_PRINT_KEY = "docker swarm unlock-key"
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -136,7 +141,7 @@ def plan(play: Play) -> UnlockPlan:
     """Select the managers that are locked or have no leader."""
     selected = {host: info for host, info in sorted(play.infos.items()) if info.state in ("locked", *LEADERLESS)}
     locked = ", ".join(host for host, info in selected.items() if info.state == "locked")
-    lines = [f"Will unlock {locked}"] if locked else []
+    lines = [detail(f"Will unlock {locked}")] if locked else []
     for swarm in swarms_of(play.infos):
         try:
             play.adopt_settings(swarm.infos, must_agree=False)
@@ -214,11 +219,8 @@ def report(play: Play) -> Plan:
     statuses = _host_statuses(play)
     swarms = _swarm_statuses(play, statuses)
     lines = [prefixed(f"swarm {swarm.cluster_id}: ", _describe_swarm(swarm, check=play.check)) for swarm in swarms]
-    with_leader = {host for swarm in swarms if swarm.has_leader for host in swarm.managers}
-    for host, status in sorted(statuses.items()):
-        lines.append(
-            prefixed(f"host {host}: ", _describe_host(play, host, status, swarm_has_leader=host in with_leader))
-        )
+    lines = [line if severity_of(line) is Severity.ERROR else detail(line) for line in lines]
+    lines += _host_lines(play, statuses, swarms)
     lines += [
         prefixed(f"host {host}: ", note) for host in sorted(play.infos) for note in _describe_completion(play, host)
     ]
@@ -236,12 +238,73 @@ def report(play: Play) -> Plan:
                 "managers' group"
             )
         )
-    if not any(severity_of(line) is Severity.ERROR for line in lines):
-        return Plan(lines=lines)
-    # A skipped host may be the cause of the failure.
-    return Plan(
-        lines=lines, failures=[line for line in lines if severity_of(line) is Severity.ERROR or ": skipped, " in line]
-    )
+    result = Plan(lines=lines, verdict=[_verdict(play, swarm) for swarm in swarms], next_step=CHECK_HEALTH)
+    result.closing_warnings = _recovered_key_reminders(play)
+    if any(severity_of(line) is Severity.ERROR for line in lines):
+        # A skipped host may be the cause of the failure.
+        failing = (line for line in lines if severity_of(line) is Severity.ERROR or ": skipped, " in line)
+        result.failures = [str(text) for line in failing for text in brief_of(line)]
+    return result
+
+
+def _host_lines(play: Play, statuses: dict[str, HostStatus], swarms: list[SwarmStatus]) -> list[str]:
+    """Describe each host. Without -v, hosts with the same problem share a line, and the others have none."""
+    with_leader = {host for swarm in swarms if swarm.has_leader for host in swarm.managers}
+    texts = {
+        host: _describe_host(play, host, status, swarm_has_leader=host in with_leader)
+        for host, status in sorted(statuses.items())
+    }
+    lines = []
+    for host, text in texts.items():
+        line = prefixed(f"host {host}: ", text)
+        alike = [other for other in texts if texts[other] == text]
+        is_notable = (
+            severity_of(text) is Severity.ERROR or statuses[host].stuck or statuses[host].state == "unreachable"
+        )
+        if is_notable and host == alike[0]:
+            lines.append(with_brief(line, f"host{'s' * (len(alike) > 1)} {', '.join(alike)}: {text}"))
+        else:
+            lines.append(detail(line))
+    return lines
+
+
+def _verdict(play: Play, swarm: SwarmStatus) -> str:
+    """Say which managers were unlocked, and whether their swarm has a quorum."""
+    unlocked = []
+    for host, status in sorted(swarm.managers.items()):
+        attempt = if_returned(play.outcome("tried", UnlockResult, host), UnlockFacts)
+        if attempt and attempt.unlock_key_fingerprint and status.is_unlocked:
+            unlocked.append(host)
+    if unlocked:
+        done = f"{'Would unlock' if play.check else 'Unlocked'} {', '.join(unlocked)}."
+    elif all(status.is_unlocked for status in swarm.managers.values()):
+        done = "No manager that answers was locked."
+    else:
+        done = "No manager was unlocked."
+    subject = f"Swarm {swarm.cluster_id}"
+    if swarm.has_leader:
+        return f"{done} {subject} {_describe_swarm(swarm, check=play.check)}."
+    if swarm.unseen and swarm.can_have_quorum:
+        return f"{done} {subject} may have a quorum: this run leaves out {', '.join(swarm.left_out)}."
+    if play.check and swarm.can_have_quorum:
+        return f"{done} {subject} would have enough managers for a quorum."
+    return f"{done} {subject} has no quorum."
+
+
+def _recovered_key_reminders(play: Play) -> list[str]:
+    """Ask for a rotation if a manager's key had to be recovered from an interrupted one."""
+    attempts = {
+        host: if_returned(outcome, UnlockFacts) for host, outcome in play.outcomes("tried", UnlockResult).items()
+    }
+    hosts = [host for host, attempt in attempts.items() if attempt and attempt.recovered]
+    if not hosts or play.check:
+        return []
+    return [
+        to_do(
+            f"rotate the unlock key now, because an interrupted rotation has left {', '.join(hosts)} with a key that "
+            "you had not stored: ansible-playbook quorate.swarm.rotate_unlock_key"
+        )
+    ]
 
 
 def expected_applications(play: Play) -> Expected:
@@ -349,7 +412,7 @@ def _describe_swarm(swarm: SwarmStatus, *, check: bool) -> str:
     failure = f"no quorum: {unlocked} known to be unlocked, {quorum.majority or 'a majority'} needed"
     if swarm.can_have_quorum:
         return failed(
-            f"{failure}. They have elected no leader yet: run again, and then quorate.swarm.health to find the cause"
+            f"{failure}. They have elected no leader yet: run again. If that fails too, find the cause: {CHECK_HEALTH.command}"
         )
     return failed(failure)
 
@@ -359,14 +422,14 @@ def _key_advice(swarm: SwarmStatus, *, has_escrow: bool) -> list[str]:
     locked = [host for host, status in sorted(swarm.managers.items()) if status.lacks_key]
     if not locked:
         return []
-    save = "save the key, and run again with it in swarm_unlock_keys"
+    save = "Save the key, and run again with it in swarm_unlock_keys"
     if swarm.has_leader and has_escrow:
         advice = f"The swarm still has its current key. Store it, and unlock again: {STORE_KEY}"
     elif swarm.has_leader:
-        advice = f"The swarm still has its current key: run docker swarm unlock-key on {swarm.with_quorum[0]}, {save}"
+        advice = f"The swarm still has its current key. Print it on {swarm.with_quorum[0]}: {_PRINT_KEY}. {save}"
     elif swarm.unseen and swarm.can_have_quorum:
         others = " or ".join(swarm.left_out[:3])
-        advice = f"If the other managers have a quorum, run docker swarm unlock-key on {others}, {save}"
+        advice = f"If the other managers have a quorum, print the key on {others}: {_PRINT_KEY}. {save}"
     else:
         return []
     caution = "Do not restart another manager before the key is saved: without a quorum, it cannot be read"
@@ -390,11 +453,9 @@ def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leade
     if attempt and attempt.unlock_key_fingerprint:
         text = f"{'would be unlocked' if play.check else 'unlocked'} with key {attempt.unlock_key_fingerprint}"
     if outcome.value and outcome.value.escrowed:
-        text += ", which was recovered after an interrupted rotation and is now in the escrow; run quorate.swarm.rotate_unlock_key"
+        text += ", which was recovered after an interrupted rotation and is now in the escrow"
     elif attempt and attempt.recovered:
-        text += (
-            ", which is not stored anywhere because a rotation was interrupted; run quorate.swarm.rotate_unlock_key now"
-        )
+        text += ", which is not stored anywhere because a rotation was interrupted"
     if status.stuck:
         text += (
             " and waits for the others; until they are unlocked, swarm requests hang and its engine takes 90 s to stop"

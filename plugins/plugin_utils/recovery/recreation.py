@@ -9,6 +9,7 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import (
     BringBackResult,
@@ -17,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import FINISH_RESTORE, Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, quorate_swarms
@@ -25,14 +26,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 RUN_AGAIN = "Run again to finish."
 #: By the reasons that swarm_bring_back returns.
 _LEFT_OUT = {
-    "job": "because a job would run again. To create it: replay_only={selector}",
-    "finished": "because this finished job would run again. To create it: bring_back={selector}",
+    "job": "because a job would run again. To create it, add -e replay_only={selector}",
+    "finished": "because this finished job would run again. To create it, add -e bring_back={selector}",
     "excluded": "by replay_except",
     "no_data": "because its data was not restored",
     "ingress": "because this swarm has another ingress network, which published ports use. To replace that, remove it first",
-    "cluster_volume": "because cluster volumes are not recreated. Create it with docker volume create",
-    "setting": "and differs in this swarm. Set it with docker swarm init or docker swarm update",
-    "removed_separately": "because it was not removed together with its stack. To create it: bring_back={selector}",
+    "cluster_volume": "because cluster volumes are not recreated. Create it by hand",
+    "setting": "and differs in this swarm. Set it by hand",
+    "removed_separately": "because it was not removed together with its stack. To create it, add -e bring_back={selector}",
     "restoring": "and STOPPED, because restore_data has not finished. Run restore_data again",
 }
 
@@ -114,7 +115,7 @@ def source_lines(play: Play, result: BringBackResult) -> list[str]:
     fetched = play.outcome("archive_taken", FetchedArchive, plan.host).value
     name = fetched.name if fetched else play.shared.swarm_archive
     if source == plan.cluster_id:
-        return [f"Archive {name} of this swarm ({source})"]
+        return [with_brief(f"Archive {name} of this swarm ({source})", f"Archive {name} of this swarm")]
     return [f"Archive {name} of another swarm ({source}; this is {plan.cluster_id})"]
 
 
@@ -156,12 +157,28 @@ def omissions(result: BringBackResult) -> list[str]:
 
 def result_lines(play: Play, result: BringBackResult) -> list[str]:
     """The outcome for each object."""
-    lines = source_lines(play, result)
+    lines = [detail(line) for line in source_lines(play, result)]
     for entry in result.objects:
-        lines.append(status_line(entry))
+        is_notable = entry.created is False or entry.substitutions or entry.differences or entry.cannot_run
+        lines.append(status_line(entry) if is_notable else detail(status_line(entry)))
         if entry.created is not False and not entry.held:
             lines += [f"{name_of(entry)}: {text}" for text in entry.data]
     return [*lines, *omissions(result)]
+
+
+def verdict(result: BringBackResult) -> str:
+    """Say which objects were created, reverted or started, and which were not."""
+    outcomes: dict[str, list[str]] = {"Created": [], "Reverted": [], "Started": [], "Could not create or revert": []}
+    for entry in result.objects:
+        if entry.created is False:
+            outcomes["Could not create or revert"].append(name_of(entry))
+        elif entry.created:
+            outcomes["Reverted" if entry.exists else "Created"].append(name_of(entry))
+        elif (entry.released or entry.resumed) and not entry.cannot_run:
+            outcomes["Started"].append(name_of(entry))
+    outcomes["Left out"] = [name_of(entry) for entry in result.left_out]
+    sentences = [f"{verb} {abridged(names)}." for verb, names in outcomes.items() if names]
+    return " ".join(sentences) or "No object was created."
 
 
 def status_line(entry: ObjectOutcome) -> str:
@@ -173,7 +190,7 @@ def status_line(entry: ObjectOutcome) -> str:
         done = "started" if (entry.released or entry.resumed) and not entry.differences else "exists"
     remarks = [f"with {text}" for text in entry.substitutions]
     if entry.held:
-        remarks.insert(0, "without tasks until a run with replay_start=true")
+        remarks.insert(0, "without tasks until a run with -e replay_start=true")
     if entry.differences:
         remarks.append(f"but differs in {', '.join(entry.differences)}")
     if entry.cannot_run:

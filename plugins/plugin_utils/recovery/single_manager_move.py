@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addres
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.successor_data import is_parked
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import parking
@@ -113,15 +114,22 @@ def report(play: Play) -> Plan:
     moved = play.required("moved", MoveResult)
     view = final_view(play)
     host = next(host for host, info in play.everybody().items() if info.node_id == moved.node_id)
-    result = Plan(lines=[f"{host} is the manager at {moved.address}, with its node ID {moved.node_id}"])
+    result = Plan(lines=[detail(f"{host} is the manager at {moved.address}, with its node ID {moved.node_id}")])
+    result.verdict = [f"{host} is now the manager at {moved.address}. It has kept its node ID."]
     if moved.quarantine:
-        result.lines.append(
-            f"Its previous state is in {moved.quarantine}. It contains keys: remove it when all is well"
+        result.lines.append(detail(f"Its previous state is in {moved.quarantine}"))
+        result.closing_warnings.append(
+            to_do(f"when all is well, delete the previous state, which has keys: {moved.quarantine} on {host}")
         )
     result.lines += [*parking.report_lines(play), *moved.left_data]
-    if away := [node.name for node in view.nodes if node.role == "worker" and node.state != "ready"]:
-        remedy = "Once they run and are in the inventory: ansible-playbook quorate.swarm.bring_nodes_back"
-        result.lines.append(f"Workers that are not connected: {', '.join(away)}. {remedy}")
+    if away := [node for node in view.nodes if node.role == "worker" and node.state != "ready"]:
+        result.lines.append(detail(f"Workers that are not connected: {', '.join(node.name for node in away)}"))
+        result.closing_warnings.append(
+            to_do(
+                f"reconnect {', '.join(node.hostname for node in away)}, once running and in the inventory: "
+                "ansible-playbook quorate.swarm.bring_nodes_back"
+            )
+        )
     if missing := _cut_off_workers(play, view):
         result.failures.append(
             f"{host} has moved, but {', '.join(missing)} did not reconnect, see above. Check that port 2377 of "

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import
     swarm_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.rescue import second_hosts, without_second_host
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 REPAIR = "ansible-playbook quorate.swarm.repair"
 RECOVER_QUORUM = "ansible-playbook quorate.swarm.recover_quorum"
@@ -91,8 +92,7 @@ def restore_command(host: str, archive: str, archive_on: str = "") -> str:
 
 
 def move_command(host: str) -> str:
-    options = f"-e move_manager_hosts={shlex.quote(host)} -e move_manager_confirmed=true"
-    return f"ansible-playbook quorate.swarm.move_manager {options}"
+    return f"ansible-playbook quorate.swarm.move_manager {as_options({'move_manager_hosts': host})}"
 
 
 def _command(choice: RepairChoice, infos: HostInfos, diagnoses: Diagnoses) -> str:
@@ -106,15 +106,22 @@ def _command(choice: RepairChoice, infos: HostInfos, diagnoses: Diagnoses) -> st
         if kinds == {"engine"} and all(infos[host].state == "inactive" for host in choice.members):
             return f"Too few managers answer for a quorum. Start the hosts of those that still exist, and run: {RECOVER_QUORUM}"
     loss = diagnoses[choice.alone].loss if choice.alone else None
-    if choice.force and any(info.is_silent for info in infos.values()):
-        return f"Bring the managers back that do not answer, or name them in repair_lost_managers. Then run: {REPAIR}"
+    if choice.force and (silent := _silent_managers(infos, diagnoses[choice.alone])):
+        return (
+            f"Bring {', '.join(silent)} back, and run: {REPAIR}. "
+            f"For managers that are gone for good, add {as_options({'repair_lost_managers': ','.join(silent)})}"
+        )
     if loss is not None and (loss.entries or loss.may_be_more):
         return f"A repair may lose changes. To list them, run: {REPAIR}"
     if choice.alone and diagnoses[choice.alone].has_expired_root_ca:
-        return (
-            f"To extend the root CA, which restarts all engines and containers, run: {REPAIR} -e repair_confirmed=true"
-        )
-    return f"Run: {REPAIR} -e repair_confirmed=true"
+        return f"A repair extends the root CA, and restarts all engines and containers. To see its plan, run: {REPAIR}"
+    return f"To see the plan of a repair, run: {REPAIR}"
+
+
+def _silent_managers(infos: HostInfos, found: RepairResult) -> list[str]:
+    """The hosts that do not answer, and have the address of a manager in this diagnosis."""
+    addresses = {manager.address for manager in found.managers}
+    return [host for host, info in infos.items() if info.is_silent and not info.aliases.isdisjoint(addresses)]
 
 
 def _undamaged(info: HostInfo) -> RepairResult:

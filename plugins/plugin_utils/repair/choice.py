@@ -159,8 +159,8 @@ def _choose_for_worker(choice: RepairChoice, infos: HostInfos, host: str, found:
     elif nodes and found.node_id in nodes and nodes[found.node_id].state == "ready":
         hold = module_command(choice.through, "swarm_hold", f"node={found.node_id}")
         remedy = (
-            f"Keep its tasks with their data: {hold}. Then run 'docker swarm leave' on {host}, and: "
-            "ansible-playbook quorate.swarm.bring_nodes_back"
+            f"Keep its tasks with their data: {hold}. Then run 'docker swarm leave' on {host}. "
+            "Wait until the swarm lists that node as down, and join it again: ansible-playbook quorate.swarm.bring_nodes_back"
         )
         raise Refused(ATTEMPTED, f"{host} still works, but {found.refusal}", remedy)
     else:

@@ -9,7 +9,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import kind_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import (
     Archive,
@@ -38,8 +38,9 @@ def remaining_option(host: str, archive: Archive | None) -> str:
         return f"Nothing was changed. Restore the backup of {archive.manifest.created}: {archive.command(host)}"
     return (
         "Nothing was changed, and the managers have no archive. If you have a copy elsewhere, run: "
-        f"{restore_command(host, 'FILE')}. Otherwise keep a copy of the state directory, run 'docker swarm leave --force' "
-        "and quorate.swarm.bootstrap, and deploy the stacks again. That does not touch the volumes"
+        f"{restore_command(host, 'FILE')}. Otherwise you must deploy the stacks again; their volumes stay. "
+        "Keep a copy of the state directory, run 'docker swarm leave --force' on every node, and create a new swarm: "
+        "ansible-playbook quorate.swarm.bootstrap"
     )
 
 
@@ -63,7 +64,7 @@ def action_lines(choice: RepairChoice, diagnoses: Diagnoses) -> t.Iterator[str]:
     for host in choice.returning:
         yield f"{host}: will join again with fresh state"
     if not choice.alone:
-        yield "No raft log will be edited"
+        yield detail("No raft log will be edited")
     if not choice.alone and not choice.through:
         yield (
             warning(
@@ -87,7 +88,8 @@ def address_warnings(play: Play, choice: RepairChoice, diagnoses: Diagnoses) -> 
             warnings.append(
                 warning(
                     f"{host} keeps the raft address {address}, which the host does not have, so other nodes cannot "
-                    f"reach it there. After the repair, run: {move_command(host)}"
+                    "reach it there. Give the host that address back. If it is gone for good, move the manager after "
+                    f"the repair: {move_command(host)}"
                 )
             )
     return warnings

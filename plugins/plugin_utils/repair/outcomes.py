@@ -8,7 +8,11 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_summary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import RepairChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.model import (
     RepairPlan,
 )
@@ -16,12 +20,36 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.model import 
 
 def repaired_lines(host: str, result: RepairResult) -> t.Iterator[str]:
     """Describe the repair of one host."""
-    kept = f" The original is in {result.quarantine}; delete it when you no longer need it" if result.quarantine else ""
-    yield f"Repaired {host}.{kept}"
+    kept = f" The original is in {result.quarantine}" if result.quarantine else ""
+    yield detail(f"Repaired {host}.{kept}")
     if result.loss:
         yield result.loss.summary[0]
     if result.method == "in_place" and any(damage.kind == "task_database" for damage in result.damage):
         yield f"{host}: the engine uses the old tasks.db until it restarts, for example in quorate.swarm.maintain"
+
+
+def deletion_reminders(results: t.Mapping[str, RepairResult]) -> list[str]:
+    """Remind the operator of the damaged state that the repairs have set aside."""
+    places = [f"{result.quarantine} on {host}" for host, result in results.items() if result.quarantine]
+    return [to_do(f"when all is well, delete the damaged state, which has keys: {', '.join(places)}")] if places else []
+
+
+def verdict(choice: RepairChoice, swarm: HostInfo, lost_entries: int, *, is_good: bool) -> list[str]:
+    """Say which hosts were repaired, what was lost, and how many nodes are back."""
+    sentences = [f"Swarm {choice.cluster_id} was repaired{'' if is_good else ' only in part'}."]
+    if choice.repaired and is_good:
+        sentences.append(f"The damage on {', '.join(choice.repaired)} is gone.")
+    if choice.returning and is_good:
+        sentences.append(f"{', '.join(choice.returning)} joined again with fresh state.")
+    if lost_entries:
+        sentences.append(
+            f"The raft log has lost its last {'entry' if lost_entries == 1 else f'{lost_entries} entries'}."
+        )
+    lines = [" ".join(sentences)]
+    if swarm.quorum:
+        ready = sum(node.state == "ready" for node in swarm.nodes)
+        lines.append(f"  {ready} of {len(swarm.nodes)} nodes ready, {quorum_summary(swarm.quorum)}")
+    return lines
 
 
 def final_check_failures(

@@ -5,7 +5,7 @@
 
 # Moves __move_manager_host, the only manager of its swarm, and points its workers at the new address.
 
-- name: Rewrite the manager's address in a copy of its state, and swap that in
+- name: Rewrite the manager's address in a copy of its state, and start Docker on it
   quorate.swarm.swarm_move:
     escrow_cluster_id: "{{ __move_manager_step.cluster_id }}"
     host_storage: "{{ __swarm_hosts.storage }}"

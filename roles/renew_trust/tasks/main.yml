@@ -4,11 +4,27 @@
 
 - name: Gather the state of every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, applications, overlay]
+    gather: [nodes, identity, start, applications, overlay]
     await_nodes: []
   register: __renew_trust_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the plan refuses to start without every host
+
+- name: Load the keys of an escrow task file
+  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
+
+- name: Check that the unlock key can be rotated, and stored in the escrow
+  quorate.swarm.swarm_unlock_key:
+    rotate: true
+    escrow_cluster_id: "{{ __renew_trust_info.cluster.id }}"
+  check_mode: true
+  changed_when: false
+  register: __renew_trust_tried
+  ignore_unreachable: true
+  ignore_errors: true # noqa ignore-errors -- the plan refuses if the key is to be rotated
+  when:
+    - __renew_trust_info.cluster.autolock | default(false)
+    - __renew_trust_info.node.is_leader | default(false, true)
 
 - name: Check that every node is available, and plan the renewal
   quorate.swarm.swarm_plan:

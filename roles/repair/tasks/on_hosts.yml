@@ -47,7 +47,7 @@
   run_once: true
   when: __repair_plan.stop | length > 0
 
-- name: "Repair a copy, boot it in a private engine, swap it in"
+- name: Repair a copy of the swarm state, test it, and start Docker on it
   quorate.swarm.swarm_repair:
     <<: *of_host
     escrow_cluster_id: "{{ __repair_plan.choice.cluster_id }}"

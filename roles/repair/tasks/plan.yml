@@ -72,6 +72,7 @@
     host_storage: "{{ __swarm_hosts.storage }}"
     escrow_cluster_id: "{{ __repair_selected.choice.cluster_id }}"
   check_mode: true
+  changed_when: false
   register: __repair_preview
   delegate_to: "{{ __repair_selected.choice.alone | default(inventory_hostname, true) }}"
   run_once: true

@@ -20,7 +20,7 @@
   ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
 
 # Wait only briefly, so that managers beyond the number of forks get their turn: a quorum may need them.
-- name: Unlock every manager
+- name: Unlock the managers
   quorate.swarm.swarm_unlock:
     escrow_cluster_id: "{{ __unlock_plan.steps[inventory_hostname] }}"
     wait_timeout: 3

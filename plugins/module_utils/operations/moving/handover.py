@@ -168,7 +168,10 @@ class _DataHandover:
             if not any(node.id == self._move.target and node.state == "ready" for node in self._engine.nodes()):
                 raise Unsettled(f"start {self._move.names}", "the target is not ready", "Bring it back") from error
             if self._move.has_served:
-                remedy = "Repair or remove that service; see docker service ps --no-trunc SERVICE"
+                names = " ".join(service.name for service in self._services)
+                remedy = (
+                    f"Repair or remove that service. To see why it fails, run: docker service ps --no-trunc {names}"
+                )
                 raise Unsettled("start all services on the target", error.cause, remedy) from error
             raise UpdateFailed("start the services on the target", error.cause) from error
         self._pin_others()

@@ -180,6 +180,7 @@ class Recreation:
                     waiting[service_id] = self._describe_tasks(service, own)
             return list(waiting.values())
 
+        names = " ".join(change.entry.name for change in started.values())
         try:
             wait_for(
                 look,
@@ -187,7 +188,7 @@ class Recreation:
                 attempted="start the tasks of the services",
                 timeout=self._timeout,
                 tolerate=(Unsettled,),
-                remedy="All objects exist. See docker service ps --no-trunc for what keeps the tasks from running",
+                remedy=f"All objects exist. To see what keeps the tasks from running, run: docker service ps --no-trunc {names}",
             )
         finally:
             for service_id, placer in self._placers.items():

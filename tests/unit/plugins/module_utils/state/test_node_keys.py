@@ -177,7 +177,7 @@ def test_the_key_that_fits_is_taken_or_what_was_tried_is_told() -> None:
     with pytest.raises(WrongKey) as caught:
         module.fitting_key(sealed, [newest, OTHER_KEY], attempted="unlock")
     tried = [module.fingerprint(newest), module.fingerprint(OTHER_KEY)]
-    assert f"none of these keys matches: {', '.join(tried)}; this manager needs" in str(caught.value)
+    assert f"none of these keys matches: {', '.join(tried)}. Add the key" in str(caught.value)
     assert caught.value.details == {"fingerprints": tried, "fingerprint": None, "kek_version": 18}
     with pytest.raises(WrongKey, match="no unlock key was given.*Add the key with fingerprint uk1:0 to unlock_keys"):
         module.fitting_key(sealed, [], attempted="unlock", wanted="uk1:0")

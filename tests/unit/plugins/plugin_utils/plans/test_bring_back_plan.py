@@ -116,7 +116,7 @@ def test_what_was_created_is_told_also_after_a_failure() -> None:
         "service b: created but differs in Mode",
         "service c: NOT CREATED",
     ]
-    assert found.failures == ["It broke. Run again with bring_back=service/c."]
+    assert found.failures == ["It broke. To create the rest, add -e bring_back=service/c"]
 
 
 def test_an_archive_that_could_not_be_fetched_is_the_reason_of_the_failure():

@@ -25,7 +25,7 @@ from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.tes
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_health_running import M1, probe
 
-REPAIR = "quorate.swarm.repair -e repair_confirmed=true"
+REPAIR = "ansible-playbook quorate.swarm.repair"
 CRC = "manager stopped: can't initialize raft node: irreparable WAL error: walpb: crc mismatch"
 WIPE = "starting the engine would delete everything in /var/lib/docker/swarm"
 

@@ -238,7 +238,7 @@ def test_a_service_is_not_moved_during_its_restore():
         planned(db)
 
 
-@pytest.mark.parametrize(("source", "expected"), [("db", "is being scaled"), (SLOTS, "Fill the gaps first")])
+@pytest.mark.parametrize(("source", "expected"), [("db", "is being scaled"), (SLOTS, "Scale it to 3 replicas first")])
 def test_a_service_that_lacks_a_task_is_not_stopped(source, expected):
     db = app("db", source, on=["w1", "w1", "w1"])
     del db.tasks[1]

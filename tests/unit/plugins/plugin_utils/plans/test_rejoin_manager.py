@@ -43,7 +43,9 @@ def joining(infos: Infos, target: str = "m3", **options: Any) -> dict[str, Any]:
 def test_a_healthy_manager_is_left_alone() -> None:
     answer = plan(fleet())
     assert (answer.result_fields()["joining"], answer.pending_intent) == ({}, "")
-    assert answer.lines == ["m3: it is a reachable manager. Set rejoin_manager_even_if_healthy to rejoin it anyway"]
+    assert answer.lines == [
+        "m3 is a reachable manager. To rejoin it anyway, add -e rejoin_manager_even_if_healthy=true"
+    ]
 
 
 def test_a_healthy_manager_is_rejoined_when_that_is_said() -> None:

@@ -61,7 +61,7 @@ def test_an_old_swarm_is_renewed_after_a_yes() -> None:
 def test_what_is_young_stays(days: float, options: dict[str, Any], cluster: dict[str, Any], renewed: bool) -> None:
     answer = renew_trust.plan(asked(looked(cluster=cluster), days=days, **options))
     assert (bool(answer.steps), bool(answer.intent), bool(answer.unlock_keys)) == (renewed, renewed, renewed)
-    assert renewed or "Set renew_trust_older_than to 0" in answer.lines[0]
+    assert renewed or "add -e renew_trust_older_than=0" in answer.lines[0]
 
 
 def test_the_escrow_is_needed_for_an_unlock_key_only() -> None:

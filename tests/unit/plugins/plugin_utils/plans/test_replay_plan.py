@@ -45,7 +45,7 @@ def test_what_would_be_created_and_changed_is_said_before() -> None:
         "node w2 is not in this swarm; name its replacement in replay_nodes",
         "the swarm will get the archived Raft",
     ]
-    assert "Will create 1 object(s) of the archive in this swarm. No service will start" in asked.intent
+    assert "Will create 1 object of the archive in this swarm. No service will start" in asked.intent
     assert "Services will start" in replay.ask(task_results("found", answer, start=True)).intent
 
 

@@ -107,7 +107,7 @@ def test_a_host_that_is_away_is_no_failure_but_a_reason_for_one() -> None:
         (tried("pending", "unlocked_without_quorum"), "FAILED: it is unlocked, but has not found the leader"),
         (
             tried(recovered=True),
-            "which is not stored anywhere because a rotation was interrupted; run quorate.swarm.rotate_unlock_key now",
+            "which is not stored anywhere because a rotation was interrupted",
         ),
         ({"failed": True, "msg": "the escrow is gone"}, "FAILED: the escrow is gone"),
         (UNREACHABLE, "skipped, it cannot be reached"),
@@ -199,14 +199,14 @@ def limited_to_m3(**task_results: dict[str, Any]) -> Play:
 
 def test_a_missing_key_is_asked_of_a_manager_that_has_the_quorum() -> None:
     answer = unlock.report(seen({"m1": led("m1"), **locked("m3")}, tried={"m3": failed()}))
-    assert "run docker swarm unlock-key on m1" in answer.failures[-1]
+    assert "Print it on m1: docker swarm unlock-key" in answer.failures[-1]
     without_quorum = unlock.report(seen(locked("m1", "m3"), tried={"m1": failed(), "m3": failed()}))
     assert "unlock-key" not in " ".join(without_quorum.lines)
 
 
 def test_managers_outside_the_run_may_have_a_quorum_and_the_key() -> None:
     failures = " ".join(unlock.report(limited_to_m3(tried={"m3": failed()})).failures)
-    assert "no quorum" not in failures and "run docker swarm unlock-key on m1 or m2" in failures
+    assert "no quorum" not in failures and "print the key on m1 or m2: docker swarm unlock-key" in failures
     alone = {"m3": tried("pending", "unlocked_without_quorum")}
     assert unlock.wait(limited_to_m3(tried=alone)).steps == {"m3": 60}
     assert unlock.report(limited_to_m3(tried=alone, waited=alone)).failures

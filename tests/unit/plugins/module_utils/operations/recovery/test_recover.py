@@ -562,7 +562,7 @@ def test_a_manager_that_is_in_another_swarm_by_now_needs_no_name(world: World) -
 @pytest.mark.parametrize(
     ("keys", "cause"),
     [
-        ((), "and no unlock key was given; this manager needs the key of kek-version 18"),
+        ((), "and no unlock key was given. Add the key that was current"),
         ((OTHER_UNLOCK_KEY,), "none of these keys matches: uk1:"),
         ((OTHER_UNLOCK_KEY, THIRD_UNLOCK_KEY), "none of these keys matches: uk1:"),
         ((UNLOCK_KEY, "a slip"), "read unlock key 2 of 2"),

@@ -24,6 +24,7 @@ from ...moment import moment_text
 from ...results.data_move import HandoverResult
 from ...workloads.data_location import data_label
 from ...workloads.move_record import (
+    CANCEL_MOVE,
     DISCARD_WRITES,
     HOME,
     MOVE,
@@ -52,7 +53,7 @@ _FOLLOWS = {
     "verified": (MovePhase.STOPPED, MovePhase.VERIFIED, MovePhase.STARTED),
     "started": (MovePhase.VERIFIED, MovePhase.STARTED),
 }
-_PLAN_AGAIN = "Cancel the move with move_data_cancel=true, and run it again"
+_PLAN_AGAIN = f"Cancel the move, and then begin it anew. To cancel it, run: {CANCEL_MOVE}"
 #: How often the services are started if deployments keep undoing their placement.
 _MOST_STARTS = 3
 

@@ -100,7 +100,10 @@ def test_a_bind_mount_is_named_by_its_path_and_its_inner_copies_are_pointed_out(
     edit_copy(site, "queue-2", kind="bind mount", source="/srv/.my app", path="/srv/.my app", method="live")
     edit_copy(site, "db", kind="bind mount", source="/srv/.my app/db", path="/srv/.my app/db")
     said = "".join(run(site, source="/srv/.my app/", as_volume=True).lines)
-    assert all(each in said for each in ("volume my_app.restored-", "app/db is inside it", "may be inconsistent"))
+    assert all(
+        each in said
+        for each in ("volume my_app.restored-", "app/db is inside bind mount /srv/.my app", "may be inconsistent")
+    )
 
 
 @pytest.mark.parametrize(

@@ -75,7 +75,7 @@ def test_paths_return_as_they_were(lab_factory, playbook, tmp_path):
         new.run("echo Etc/UTC >/etc/timezone")
         plan = site.run("restore", "swarm_recovery_point=latest", "--check").stdout
         assert "will create link /opt/t/www -> /disk/site" in plan
-        assert "will create disposable directory /opt/t/nginx_cache" in plan
+        assert "will create empty directory /opt/t/nginx_cache" in plan
         assert "/disk was a separate file system" in plan and "m1 lacks" not in plan
         new.run("test ! -e /opt/t && test ! -e /disk")
 

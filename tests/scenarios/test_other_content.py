@@ -23,9 +23,14 @@ def replace_host(lab):
 
 
 def offered(run, choice="set the content aside"):
-    """The variables of the printed command for a choice, by default the one that takes the backup."""
+    """The variables of the printed command for a choice, by default the one that takes the backup, once it is confirmed.
+
+    Only a plan prints the confirmation itself.
+    """
     command = re.findall(rf"{choice}, run: (.*?)(?:\\n|$)", run.stdout, re.MULTILINE)[-1]
-    return re.findall(r"-e (\S+)", command)
+    variables = re.findall(r"-e (\S+)", command)
+    assert ("restore_confirmed=true" in variables) is bool(run.needs_confirmation)
+    return [*variables, "restore_confirmed=true"]
 
 
 def test_a_provisioned_host_gets_the_backup_only_by_choice(lab_factory, playbook, tmp_path, engine):

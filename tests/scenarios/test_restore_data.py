@@ -201,7 +201,7 @@ def test_the_printed_option_brings_the_data_to_a_renamed_service_on_another_node
 
         refused = site.run("restore_data", "restore_data=volume/wiki", CONFIRMED, check_rc=False)
         assert refused.rc
-        option = re.search(r"restore_data_nodes=\S+", refused.stdout)[0]
+        option = re.search(r"To REPLACE .* -e (restore_data_nodes=[\w=]+)", refused.stdout)[1]
         site.run("restore_data", "restore_data=volume/wiki", CONFIRMED, option)
 
         assert markers.tasks(lab, 1)["new.1"].identity == before.identity

@@ -6,12 +6,10 @@
 from __future__ import annotations
 
 import dataclasses
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import (
     DataRestoreResult,
@@ -23,15 +21,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
     ApplicationsPlan,
-    Statistics,
     add_application_check,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage, point_id
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import (
     changed_services,
+    details_among,
+    kept_copy_offers,
     point_lines,
+    with_details,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import (
     CopyChoice,
@@ -59,6 +58,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optiona
     has_only_optional,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import HostSteps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.service_outcome import (
+    failing_services,
+    kept_copy_advice,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import (
@@ -74,16 +77,24 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.unfinis
     places_to_search,
     stopped_services,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.verdict import (
+    HostResults,
+    failure_clause,
+    outcome_sentence,
+    previous_data_lines,
+    service_lines,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import Run, overlap, this_run
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Line, detail, prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_data import RestoreDataOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(settings=["data"], subject=Subject.of_managers("__restore_data_info"))
 #: SwarmData reads the settings of each host if a role has collected them, which this one does not.
@@ -132,6 +143,7 @@ class RestoreDataPlan(Restarted):
     steps: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
     resume: bool  #: whether an earlier run has stopped services for this point, and their writers are unchanged
     description: list[str]  #: shown with what the hosts find
+    details: list[str] = dataclasses.field(default_factory=list)  #: see details_among()
     #: By host, the names of the network storage that is replaced. No container there may use them.
     network: dict[str, list[LocalData]] = dataclasses.field(default_factory=dict)
     reminders: list[str] = dataclasses.field(default_factory=list)  #: lines that the report repeats
@@ -143,6 +155,7 @@ class RestoreDataPlan(Restarted):
     #: Whether the hosts are checked in a call of their own. A download begins with the same checks, which is enough
     #: if the run is confirmed and no other host could start in vain.
     checks_first: bool = True
+    kept_offers: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see kept_copy_offers()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -155,25 +168,15 @@ class RestoreDataStats:
     set_aside: dict[str, list[str]]  #: the volumes and paths with the previous data, by host
 
 
-@dataclasses.dataclass(frozen=True)
-class _Published:
-    data: dict[str, Statistics] = dataclasses.field(default_factory=dict)
-
-
-@dataclasses.dataclass(frozen=True)
-class _ApplicationCheckResult:
-    """The statistics in the result of the check of the applications."""
-
-    ansible_stats: _Published = dataclasses.field(default_factory=_Published)
-
-
 @PLANNER.phase(required=["__restore_data_info"], ignored=_HOST_SETTINGS)
 def begin(play: Play) -> RestoreDataRequest:
     """Validate the options, refuse to overlap with another run, and choose a manager."""
     options = play.options_for(RestoreDataOptions)
     selectors, images = parse_request(options.restore_data)
     if not (selectors or images or options.cancel):
-        remedy = "Add -e restore_data=service/NAME, stack/NAME, volume/NAME or image/SERVICE"
+        remedy = (
+            "Name a service, or else stack/NAME, volume/NAME, a path or image/SERVICE: add -e restore_data=service/NAME"
+        )
         raise Refused(ATTEMPTED, "no data is named", remedy)
     swarm = recreation.only_swarm(play, ATTEMPTED)
     run = this_run("restore_data", swarm.infos)
@@ -236,7 +239,7 @@ def plan(play: Play) -> RestoreDataPlan:
     if not (undo or chosen.is_exact):
         refuse_substitutes(point, targets, play.shared.swarm_data_points)
     if not undo:
-        refuse_missed_tasks(swarm, point, live, succession, play.command)
+        refuse_missed_tasks(swarm, point, live, succession, play)
         reminders += dict.fromkeys(coverage_lines(swarm, live, named))
     in_place = in_place_request((selector.text for selector in named), undo) if options.in_place or undo else None
     kept = KeptChoice(point, [target.copy for target in targets], play.shared.swarm_recovery_point, in_place)
@@ -255,8 +258,8 @@ def plan(play: Play) -> RestoreDataPlan:
     missing = [] if undo else optional.in_running_swarm(swarm, requested, steps)
     if not (named or of_images or missing):
         cause = "the recovery point has only read-only bind mounts of that name, and none of them is missing"
-        paths = ",".join(sorted({copy.source for copy in optional_copies_of(requested, point)}))
-        raise Refused(ATTEMPTED, cause, f"To replace them, use -e restore_data={shlex.quote(paths)}")
+        paths = sorted({copy.source for copy in optional_copies_of(requested, point)})
+        raise Refused(ATTEMPTED, cause, f"To replace them, add {as_options({'restore_data': paths})}")
     lines = [] if undo else point_lines(play, chosen, [target.copy for target in targets])
     reminders += [] if undo else changed_services(recorded, (target.copy for target in targets), deployed)
     unfinished = [service for service in stopped.values() if restored_point(service.spec) == identifier]
@@ -304,8 +307,10 @@ def plan(play: Play) -> RestoreDataPlan:
         resume=bool(unfinished) and not updated,
         destinations=_destinations(succession, live.targets, omitted) if in_place else {},
         description=lines,
+        details=details_among(lines),
         network={host: sorted(names) for host, names in live.network.names.items()},
         reminders=reminders,
+        kept_offers={} if undo else kept_copy_offers(play, chosen, [target.copy for target in targets]),
         checks_first=play.check or play.needs_confirmation or len(by_host) > 1 or bool(in_place),
     )
 
@@ -360,7 +365,7 @@ def _refuse_second_rollback(updated: t.Sequence[str], released: set[str], target
             )
             names = ",".join(f"service/{name}" for name in updated)
             remedy = (
-                f"To restore only the data of the former again, use -e restore_data={names}. "
+                f"To restore only the data of {', '.join(updated)} again, add -e restore_data={names}. "
                 f"To keep all data as it is, or before you restore all of it again, run: {CANCEL}"
             )
             raise Refused(ATTEMPTED, cause, remedy)
@@ -368,12 +373,12 @@ def _refuse_second_rollback(updated: t.Sequence[str], released: set[str], target
 
 def _refuse_mixtures(unfinished: UnfinishedRestores, point: str, targets: t.Iterable[RestoreTarget]) -> None:
     """Refuse to start a service on data that an interrupted run has half replaced."""
-    remedy = "Finish that restore first, or cancel it with restore_data_cancel=true"
+    remedy = f"Finish that restore first, or cancel it: {CANCEL}"
     if mixed := unfinished.mixed_with_other_point(point):
         cause = f"the restore of another recovery point has replaced only a part of the data of {', '.join(mixed)}"
         raise Refused(ATTEMPTED, cause, remedy)
     if half := unfinished.half_replaced_on_network().difference(target.data for target in targets):
-        cause = f"a restore with restore_data_network=true has replaced only a part of {min(half)}"
+        cause = f"another restore has replaced only a part of {min(half)}, which is network storage"
         raise Refused(ATTEMPTED, cause, remedy)
 
 
@@ -406,10 +411,10 @@ def ask(play: Play) -> Plan:
         source = f"from before the restore {planned.undo}" if planned.undo else f"of recovery point {planned.point}"
         intent = f"The restore will stop the services, store their current data in the repository, and OVERWRITE it with that {source}."
     if all(snapshot.optional for steps in planned.steps.values() for snapshot in steps.snapshots):
-        intent = "What is missing will be restored. No data will be replaced."
+        intent = f"What is missing will be restored from recovery point {planned.point}. No data will be replaced."
     if not any(step.snapshots for step in planned.steps.values()):
-        intent = "The saved images will be loaded where they are missing. No data will be changed."
-    return Plan(lines=[*planned.description, *checked.lines], intent=intent)
+        intent = f"The saved images of recovery point {planned.point} will be loaded where they are missing. No data will be changed."
+    return Plan(lines=[*with_details(planned.description, planned.details), *checked.lines], intent=intent)
 
 
 @PLANNER.phase(required=["__restore_data_plan", "__restore_data_downloaded", "__restore_data_reserved"])
@@ -516,9 +521,12 @@ def report(play: Play) -> Plan:
     planned = play.required("plan", RestoreDataPlan)
     started = play.outcome("started", DataServicesResult)
     summary = restoring.describe(play, _last_move(play), planned.steps, is_done=True)
+    summary.lines = [detail(line) if isinstance(line, Line) else line for line in summary.lines]  # the rows
+    images = []
     for host, outcome in play.outcomes("downloaded", DataRestoreResult).items():
         if outcome.value:
-            summary.lines += [f"{host}: loaded image {image}" for image in outcome.value.images]
+            images += [(host, image) for image in outcome.value.images if image not in outcome.value.failed_images]
+            summary.lines += [detail(f"{host}: loaded image {image}") for image in outcome.value.images]
             summary.lines += [warning(f"{host}: {failure}") for failure in outcome.value.failed_images.values()]
             summary.lines += [warning(f"{host}: {problem}") for problem in outcome.value.skipped_images.values()]
             summary.lines += [
@@ -527,12 +535,11 @@ def report(play: Play) -> Plan:
                 if data.was_in_place
             ]
     services = started.value.services if started.value else []
-    if running := sorted(set(services).intersection(_working(play, planned))):
-        summary.lines.append(f"Running again: {', '.join(running)}")
-    if others := [name for name in services if name not in planned.names]:
-        summary.lines.append(f"Started, but not waited for: {', '.join(others)}")
+    failing = failing_services(play).intersection(planned.names)
+    service_states = service_lines([name for name in services if name not in failing], planned.names)
+    summary.lines += map(detail, service_states)
     if planned.services and started.value is None:
-        summary.failures.append(f"{started.cause or 'The manager did not answer'}.")
+        summary.failures += [f"{started.cause or 'The manager did not answer'}.", _RUN_AGAIN]
     elif checked := play.outcome("applications", ApplicationsPlan).value:
         summary.failures += checked.failures
     results = {host: outcome.value for host, outcome in play.outcomes(_last_move(play), DataRestoreResult).items()}
@@ -540,22 +547,18 @@ def report(play: Play) -> Plan:
         for host, result in results.items():
             if result is None or any(data.action == "failed" for data in result.data):
                 summary.failures.append(f"{host} did not get all its missing files, see above.")
-    set_aside = {}
-    for host, result in results.items():
-        if result:
-            set_aside[host] = [data.set_aside for data in result.data if data.set_aside]
-    if any(set_aside.values()):
-        has_path = any(name.startswith("/") for names in set_aside.values() for name in names)
-        how = "delete that directory or volume" if planned.network or has_path else "docker volume rm NAME, on its node"
-        summary.lines.append(f"Remove the previous data when you no longer need it: {how}")
-    summary.lines += [
-        *_undo_lines(play, _last_move(play), planned.undo),
-        *planned.reminders,
-    ]
+    moved: HostResults = {host: result for host, result in results.items() if result}
+    set_aside = {host: [data.set_aside for data in result.data if data.set_aside] for host, result in moved.items()}
+    previous = [*previous_data_lines(moved, planned.steps), *_undo_lines(play, _last_move(play), planned.undo)]
+    summary.lines += [*map(detail, previous), *planned.reminders]
     summary.stats = RestoreDataStats(not summary.failures, planned.point, services, set_aside)
-    subject = f"The restore of {abridged(planned.names) or 'the data'}"
-    summary.verdict = [f"{subject} {'has PROBLEMS' if summary.failures else 'is complete'}"]
+    source = f"as it was before the restore {planned.undo}" if planned.undo else f"from recovery point {planned.point}"
+    summary.verdict = [
+        outcome_sentence(moved, images, source, sorted(failing), has_failed=bool(summary.failures)),
+        *(f"  {line}" for line in (*service_states, *previous)),
+    ]
     restoring.report_older_data(summary, {} if planned.undo else summary.older)
+    summary.closing_warnings = kept_copy_advice(failing, planned.kept_offers)
     summary.next_step = CHECK_HEALTH
     return summary
 
@@ -601,7 +604,8 @@ def cancel(play: Play) -> CancelPlan:
     if planned.lines:
         planned.intent = "The unfinished restore will be cancelled."
     else:
-        planned.lines.append("No restore is unfinished")
+        planned.lines.append(detail("No restore is unfinished"))
+        planned.verdict = ["No restore is unfinished, so nothing was cancelled."]
     unseen = sorted(node.hostname for node in swarm.nodes.values() if node.id not in swarm.facts)
     planned.lines += [warning(f"{name} was not searched for downloads") for name in unseen]
     return planned
@@ -612,18 +616,6 @@ def reverted(play: Play) -> Plan:
     """Start no task while any data is half replaced."""
     failures = _host_failures(play.outcomes("reverted", DataRestoreResult))
     return Plan(failures=[*failures, "The services stay stopped."] if failures else [])
-
-
-def _working(play: Play, planned: Restarted) -> list[str]:
-    """The restarted services that the check of the applications has not found down. A task may crash after its start."""
-    checked = (
-        play.outcome("applications", object)
-        .read_as(_ApplicationCheckResult)
-        .ansible_stats.data.get("quorate_applications")
-    )
-    problems = checked.problems if checked else ()
-    down = {problem.service for problem in problems if problem.failed or problem.kind == BELOW_REPLICAS}
-    return [name for name in planned.names if name not in down]
 
 
 def _host_failures(outcomes: t.Mapping[str, Outcome[DataRestoreResult]]) -> list[str]:
@@ -641,9 +633,12 @@ def cancelled(play: Play) -> Plan:
     summary = Plan(lines=list(planned.outcome), failures=_host_failures(play.outcomes("discarded", DataRestoreResult)))
     for host, outcome in play.outcomes("discarded", DataRestoreResult).items():
         summary.lines += [prefixed(f"{host}: ", note) for note in (outcome.value.notes if outcome.value else ())]
-    if running := _working(play, planned):
-        summary.lines.append(f"Running again: {', '.join(running)}")
+    failing = failing_services(play).intersection(planned.names)
+    service_states = service_lines([name for name in planned.names if name not in failing], planned.names)
+    summary.lines += map(detail, service_states)
     if checked := play.outcome("applications", ApplicationsPlan).value:
         summary.failures += checked.failures
     summary.stats = RestoreDataStats(not summary.failures, "", planned.names, {})
+    caveat = failure_clause(sorted(failing), has_failed=bool(summary.failures))
+    summary.verdict = [f"The unfinished restore was cancelled{caveat}.", *(f"  {line}" for line in service_states)]
     return summary

@@ -18,18 +18,20 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_inde
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.extracting import ExtractStep, extract_step
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import ORIGINS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore_files import RestoreFilesOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import POINT_SOURCE
 
 PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
 _ATTEMPTED = "restore files"
-_TO_RESTORE = "add -e restore_files_directory=DIRECTORY or -e restore_files_as_volume=true"
+_TO_RESTORE = "add -e restore_files_directory=DIRECTORY, or for a new volume -e restore_files_as_volume=true"
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -78,9 +80,8 @@ def plan(play: Play) -> FilesPlan:
     selector = _checked_source(options)
     if selector is None:
         copies = [f"  {_describe_copy(point, copy)}" for copy in point.copies]
-        hint = "To list the files of one, add -e restore_files_source=NAME"
-        heading = point_lines(play, chosen, point.copies, changes_services=False)
-        return FilesPlan(lines=[*heading, "It has:", *(copies or ["  no data"]), hint])
+        heading = point_lines(play, chosen, point.copies, changes_services=False, has_title=True)
+        return FilesPlan(lines=[*heading, "It has:", *(copies or ["  no data"])])
     choice = CopyChoice(point, play.shared.swarm_data_from)
     copy = choice.single(selector, _ATTEMPTED)
     paths = relative_paths(options.paths)
@@ -107,10 +108,10 @@ def _checked_source(options: RestoreFilesOptions) -> Selector | None:
     if options.directory and options.as_volume:
         raise Refused(_ATTEMPTED, "restore_files_directory and restore_files_as_volume are both set", "Set only one")
     if options.raw_dump and (options.paths or not options.directory):
-        remedy = "Set restore_files_directory, and omit restore_files_paths"
+        remedy = "Omit restore_files_paths and restore_files_as_volume, and add -e restore_files_directory=DIRECTORY"
         raise Refused(_ATTEMPTED, "restore_files_raw_dump writes one file into a directory", remedy)
     if len(selectors) > 1 or (not selectors and (has_destination or options.paths)):
-        remedy = "Run the playbook without its variables to list them"
+        remedy = "Add -e restore_files_source=NAME. To list the names: ansible-playbook quorate.swarm.restore_files"
         raise Refused(_ATTEMPTED, "restore_files_source must name one volume or bind mount", remedy)
     if options.max_entries < 1:
         raise Refused(_ATTEMPTED, f"restore_files_max_entries is {options.max_entries}", "Set it to 1 or more")
@@ -118,18 +119,18 @@ def _checked_source(options: RestoreFilesOptions) -> Selector | None:
 
 
 def _describe_copy(point: Point, copy: Copy) -> str:
-    return f"{point.describe(copy)} ({size_text(copy.size)}, method {copy.method}, {copy.created})"
+    return f"{point.describe(copy)} ({size_text(copy.size)}, {ORIGINS[copy.method]} of {copy.created})"
 
 
 def _caveats(point: Point, copy: Copy) -> t.Iterator[str]:
     if copy.method == "live":
-        yield warning("it was copied while in use, and may be inconsistent")
+        yield warning(f"{copy.data} was copied while in use, and may be inconsistent")
     if copy.excludes:
         yield f"Its backup excluded: {', '.join(copy.excludes)}"
     for inner in PathIndex((other.path, other) for other in point.copies if other.node_id == copy.node_id).below(
         copy.path
     ):
-        yield warning(f"{inner.data} is inside it, and has a copy of its own. Take those files from that copy")
+        yield warning(f"{inner.data} is inside {copy.data}, and has a copy of its own. Take those files from that copy")
 
 
 @PLANNER.phase(required=["__restore_files_point", "__restore_files_listed", "__restore_files_extracted"])
@@ -144,14 +145,20 @@ def report(play: Play) -> FilesReport:
         extracted = play.outcome("extracted", Extracted)
         if extracted.value is None:
             result.failures = _failures(extracted, copy, step.host)
+            result.verdict = [f"The files of {copy.data} were NOT restored."]
         else:
-            _add_extracted(result, extracted.value, step, is_done=not play.check)
+            _add_extracted(result, extracted.value, copy, step, is_done=not play.check)
     elif copy:
         listed = play.outcome("listed", StoredFiles)
         if listed.value is None:
             result.failures = _failures(listed, copy, "The controller")
         else:
-            _add_listed(result, listed.value)
+            _add_listed(result, listed.value, copy)
+    else:
+        result.verdict = [f"Recovery point {point.id} has no data."]
+        if sources:
+            option = as_options({"restore_files_source": sources[0] if len(sources) == 1 else "NAME"})
+            result.verdict = [f"Nothing was restored. To list the files of a volume or path, add {option}"]
     result.stats = result.result_fields()
     return result
 
@@ -159,7 +166,9 @@ def report(play: Play) -> FilesReport:
 def _failures(outcome: Outcome[object], copy: Copy, host: str) -> list[str]:
     failures = [f"{host}: {outcome.cause or 'the host did not answer'}."]
     if outcome.unreachable:
-        failures.append("To restore elsewhere, add -e restore_files_host=HOST, or localhost for the controller.")
+        failures.append(
+            "To restore on another host, or on localhost for the controller, add -e restore_files_host=HOST"
+        )
     for path in outcome.read_as(_ExtractionFailure).error_details.missing:
         patterns = [pattern for pattern in copy.excludes if path in Excludes([pattern])]
         if patterns:
@@ -167,34 +176,41 @@ def _failures(outcome: Outcome[object], copy: Copy, host: str) -> list[str]:
     return failures
 
 
-def _add_extracted(result: FilesReport, extracted: Extracted, step: ExtractStep, *, is_done: bool) -> None:
+def _add_extracted(result: FilesReport, extracted: Extracted, copy: Copy, step: ExtractStep, *, is_done: bool) -> None:
     result.host = step.host
     result.path = extracted.destination
     result.volume = extracted.volume
     result.size = extracted.size
     place = f"the new volume {extracted.volume}" if extracted.volume else extracted.destination
     host = "the controller" if step.is_controller else step.host
-    result.lines.append(f"{'Restored' if is_done else 'Will restore'} {size_text(extracted.size)} to {place} on {host}")
+    result.verdict = [
+        f"{'Restored' if is_done else 'Will restore'} {size_text(extracted.size)} of {copy.data} from recovery point "
+        f"{result.recovery_point} to {place} on {host}."
+    ]
     if extracted.volume and is_done:
-        result.lines.append(
-            f"Its files are in {extracted.destination}. Backups ignore this volume until a container mounts it"
+        result.verdict.append(
+            f"  Its files are in {extracted.destination}. Backups ignore this volume until a container mounts it"
         )
+    result.lines += [detail(line.strip()) for line in result.verdict]
     if not extracted.has_owners:
         result.lines.append(
             warning("without root, the files do not get their former owners. To keep them, restore on a node")
         )
 
 
-def _add_listed(result: FilesReport, listed: StoredFiles) -> None:
+def _add_listed(result: FilesReport, listed: StoredFiles, copy: Copy) -> None:
     result.files = listed.files
     result.total = listed.total
     result.size = listed.size
     for file in listed.files:
         size = size_text(file.size) if file.type == "file" else file.type
         result.lines.append(f"{file.mode} {file.owner:<11} {size:>8}  {file.modified}  {file.path}")
+    result.verdict = [
+        f"Listed {len(listed.files)} of {listed.total} entries of {copy.data} in recovery point {result.recovery_point}, "
+        f"which have {size_text(listed.size)} in total. Nothing was restored."
+    ]
     if listed.total > len(listed.files):
-        result.lines.append(
-            f"These are {len(listed.files)} of {listed.total} entries. Name a directory in restore_files_paths, or raise "
-            "restore_files_max_entries"
-        )
-    result.lines.append(f"{size_text(listed.size)} in total. To restore these files, {_TO_RESTORE}")
+        result.verdict.append(f"  To list all, add -e restore_files_max_entries={listed.total}")
+        result.verdict.append("  To list one directory, add -e restore_files_paths=DIRECTORY")
+    result.verdict.append(f"  To restore these files, {_TO_RESTORE}")
+    result.lines += [detail(line.strip()) for line in result.verdict]

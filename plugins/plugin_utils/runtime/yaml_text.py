@@ -46,11 +46,26 @@ def block(values: t.Mapping[str, t.Any], indent: str, width: int) -> t.Iterator[
 
 
 def as_options(variables: t.Mapping[str, object]) -> str:
-    """Variables as the options -e of a command."""
+    """Variables as the options -e of a command. A list of words becomes `a,b`, and a dictionary of words `a=1,b=2`."""
     options = []
     for name, value in variables.items():
-        options.append(f"-e {name}={value}" if is_plain(value) else f"-e {shlex.quote(flow({name: value}))}")
+        text = _with_commas(value)
+        options.append(f"-e {name}={text}" if is_plain(text) else f"-e {shlex.quote(flow({name: value}))}")
     return " ".join(options)
+
+
+def _with_commas(value: object) -> object:
+    """Join the entries of a list or a dictionary, if they can be split again. Return any other value as it is."""
+    if isinstance(value, dict):
+        words = [*value, *value.values()]
+        entries = [f"{key}={entry}" for key, entry in value.items()]
+    elif isinstance(value, list):
+        words = value
+        entries = value
+    else:
+        return value
+    are_words = all(isinstance(word, str) and re.fullmatch(r"[^,=]+", word) for word in words)
+    return ",".join(entries) if words and are_words else value
 
 
 def is_plain(value: object) -> bool:

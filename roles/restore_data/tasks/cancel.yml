@@ -53,7 +53,7 @@
       run_once: true
       when: __restore_data_plan.services | length > 0
 
-    - name: Remove the downloads and the records of the progress
+    - name: Remove the downloads and the temporary files
       quorate.swarm.swarm_data_restore:
         state: discarded
         data: "{{ __restore_data_begin.steps[inventory_hostname] }}"

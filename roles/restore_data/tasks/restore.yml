@@ -160,7 +160,7 @@
       ignore_errors: true # noqa ignore-errors -- the report fails
       when: __restore_data_plan.services | length > 0
 
-    - name: Remove the records of the progress
+    - name: Remove the temporary files
       quorate.swarm.swarm_data_restore:
         state: cleaned
         run: "{{ __restore_data_begin.run }}"

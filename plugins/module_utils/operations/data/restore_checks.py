@@ -36,8 +36,8 @@ _IMAGE_REMEDY = (
     " Then run again"
 )
 _WITHOUT_ROOM = (
-    ", but keep the current data. Or set in_place=true, which stores it in the repository and then overwrites it. For "
-    "single files, use quorate.swarm.restore_files"
+    ", but keep the current data. For single files, use quorate.swarm.restore_files. To store the current data in the "
+    "repository and then overwrite it, add -e restore_data_in_place=true"
 )
 
 
@@ -222,7 +222,7 @@ class DataRestoreChecks:
 
 def _lost(what: str, snapshot: str) -> Refused:
     cause = f"the repository lacks {what} (snapshot {snapshot[:8]})"
-    return Refused("restore data", cause, "Choose another recovery point with swarm_recovery_point")
+    return Refused("restore data", cause, "Choose another recovery point: add -e swarm_recovery_point=ID")
 
 
 def unfinished_moves(download: Download, *, is_in_place: bool) -> t.Iterator[Refused]:
@@ -238,7 +238,11 @@ def unfinished_moves(download: Download, *, is_in_place: bool) -> t.Iterator[Ref
             cause = "the restore of another recovery point was interrupted while it moved the files"
             yield Refused(attempted, cause, "Finish that restore first")
         elif not is_in_place:
-            yield Refused(attempted, "its restore in place is unfinished", "Run restore_data with in_place=true")
+            yield Refused(
+                attempted,
+                "its restore in place is unfinished",
+                "To finish it, run restore_data with -e restore_data_in_place=true",
+            )
 
 
 def require_movable(staging: Staging, verb: str = "restore") -> None:

@@ -7,8 +7,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import json
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
@@ -18,26 +16,38 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Copy,
     CopyBaseline,
+    KeptCopy,
     Point,
     Review,
     WriterState,
     created_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import format_points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.commands import (
+    repetition,
+    restore_data_command,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning, with_brief
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import brief_of, detail, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
+
+_POINTS = "swarm_data_points"
 
 
 def point_lines(
-    play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy], *, changes_services: bool = True
+    play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy], *, changes_services: bool = True, has_title: bool = False
 ) -> list[str]:
-    """Name the point, what it lacks, those of these copies that are older or suspect, and the other points."""
+    """Name the point, what it lacks, those of these copies that are older or suspect, and the other points.
+
+    Without `has_title`, the line with the point's ID is a detail, because the caller names the point itself.
+    """
     point = chosen.point
     others = [listed for listed in chosen.points if listed.id != chosen.point.id]
     title = f"Recovery point {point.id} of swarm {point.cluster_id}"
-    lines = [with_brief(title, title, node_names=[(node.hostname, node.host) for node in point.nodes])]
-    lines += [warning(f"it is INCOMPLETE. {failure}") for failure in point.failures]
+    node_names = [(node.hostname, node.host) for node in point.nodes]
+    lines = [with_brief(title, *([title] if has_title else []), node_names=node_names)]
+    lines += [warning(f"recovery point {point.id} is INCOMPLETE. {failure}") for failure in point.failures]
     lines += [warning(text) for text in chosen.problems]
     lines += choice_lines(play, chosen, copies)
     lines += _untested_warnings(point, copies)
@@ -45,7 +55,19 @@ def point_lines(
         lines += dict.fromkeys(warning(text) for copy in copies for text in older_data(point, copy).values())
     lines += [] if chosen.is_exact or play.shared.swarm_data_points else _kept_lines(play, chosen, copies)
     lines += [warning(text) for text in dataclasses.replace(point, copies=list(copies)).caveats]
-    return lines + ([f"Other recovery points: {format_points(others)}"] if others else [])
+    if others:
+        listed = f"Other recovery points: {format_points(others)}"
+        lines.append(detail(listed) if play.options.get("confirmed") else listed)
+    return lines
+
+
+def details_among(lines: t.Iterable[str]) -> list[str]:
+    """Return the lines that only -v prints. A registered result loses that mark, which with_details() puts back."""
+    return [line for line in lines if not brief_of(line)]
+
+
+def with_details(lines: t.Iterable[str], details: t.Container[str]) -> list[str]:
+    return [detail(line) if line in details else line for line in lines]
 
 
 def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> list[str]:
@@ -78,7 +100,9 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
         )
     if passed_over:
         named = {newer.copy.selector: newer.point for newer in passed_over}
-        lines.append(f"To take the newer copies instead, {_command(play, named, list(named))}")
+        lines.append(
+            f"To take the newer copies instead, {_command(play, point, named, [newer.copy for newer in passed_over])}"
+        )
     other = ", or take the newest usable copy with -e swarm_recovery_point=latest" if chosen.is_exact else ""
     for copy in copies:
         if not copy.suspect:
@@ -156,33 +180,55 @@ def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.
     """Offer each copy from before a possible loss. Only the user knows which of them has the wanted data."""
     point = dataclasses.replace(chosen.point, copies=list(copies))
     review = point.review or Review()
-    stored = {listed.id for listed in chosen.points}
     offered = set()
     has_hidden = False
     for group in copied_together(point):
-        restored = [copy.selector for copy in group]
         for copy in group:
             baseline = review.of(copy.lineage)
-            for kept in baseline.kept:
-                if kept.point not in stored or kept.point >= (copy.point or point.id):
-                    continue
+            for kept in _earlier_kept(chosen, copy):
                 if kept.is_precaution and not (play.is_verbose or _may_need_precautions(baseline)):
                     has_hidden = True
                     continue
                 offered.add(copy.lineage)
                 named = {copy.selector: kept.point}
                 is_plan = not play.options.get("confirmed")
-                how = f"add {_points_option(named)}" if is_plan else _command(play, named, restored)
-                yield (
-                    f"{point.describe(copy)} has a kept copy in {kept.point} ({size_text(kept.size)}, "
-                    f"{_age(play, kept.point)}), from before {kept.reason}. To take it, {how}"
-                )
+                how = f"add {as_options({_POINTS: named})}" if is_plan else _command(play, point, named, group)
+                yield f"{_describe_kept(play, point, copy, kept)}. To take it, {how}"
         if len(group) > 1 and any(copy.lineage in offered for copy in group):
-            yield f"{' and '.join(map(point.describe, group))} were copied together, so an option for one also takes the rest from its point"
+            yield f"{' and '.join(map(point.describe, group))} were copied together, so the option for one of them restores all of them"
     if len(offered) > 1 and not play.options.get("confirmed"):
         yield "To take the kept copies of several volumes, join their entries with commas in one option"
     if has_hidden and not play.options.get("confirmed"):
-        yield "To see the older copies that are kept only as a precaution, add -v"
+        yield "To see further kept copies, such as those from before a restart, add -v"
+
+
+def kept_copy_offers(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> dict[str, list[str]]:
+    """By service, what to try if it does not run on these copies: the newest kept copy from before each of them."""
+    point = dataclasses.replace(chosen.point, copies=list(copies))
+    offers = collections.defaultdict(list)
+    for group in copied_together(point):
+        candidates = [(copy, kept) for copy in group for kept in _earlier_kept(chosen, copy)]
+        if not candidates:
+            continue
+        copy, kept = max(candidates, key=lambda candidate: candidate[1].point)
+        command = _restore_command(play, point, {copy.selector: kept.point}, group)
+        for name in sorted({use.service for member in group for use in member.uses}):
+            offers[name].append(
+                f"{_describe_kept(play, point, copy, kept)}. To print the plan that restores it: {command}"
+            )
+    return dict(offers)
+
+
+def _earlier_kept(chosen: ChosenPoint, copy: Copy) -> list[KeptCopy]:
+    """The kept copies of the same data that are older than this copy, and are still in the repository."""
+    stored = {listed.id for listed in chosen.points}
+    baseline = (chosen.point.review or Review()).of(copy.lineage)
+    return [kept for kept in baseline.kept if kept.point in stored and kept.point < (copy.point or chosen.point.id)]
+
+
+def _describe_kept(play: Play, point: Point, copy: Copy, kept: KeptCopy) -> str:
+    details = f"{size_text(kept.size)}, {_age(play, kept.point)}"
+    return f"{point.describe(copy)} has a kept copy in {kept.point} ({details}), from before {kept.reason}"
 
 
 def _may_need_precautions(baseline: CopyBaseline) -> bool:
@@ -190,24 +236,25 @@ def _may_need_precautions(baseline: CopyBaseline) -> bool:
     return bool(baseline.failing_since) or any(kept.writers is not WriterState.WELL for kept in baseline.losses)
 
 
-def _points_option(named: t.Mapping[str, str]) -> str:
-    return _option("swarm_data_points", named, [f"{name}={identifier}" for name, identifier in named.items()])
-
-
-def _command(play: Play, points: t.Mapping[str, str], restored: t.Sequence[str]) -> str:
+def _command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.Sequence[Copy]) -> str:
     """How to take other copies. It repeats the user's earlier choices, because the last -e replaces the others."""
-    option = _points_option({**play.shared.swarm_data_points, **points})
-    if not play.options.get("confirmed"):
-        return f"run {play.command} {option}" if play.command else f"add {option}"
-    options = [_option("restore_data", restored, restored), option]
-    if secondary := play.shared.swarm_data_use_copy:
-        options.append(_option("swarm_data_use_copy", secondary, [secondary]))
-    return f"afterwards run ansible-playbook quorate.swarm.restore_data {' '.join(options)}"
+    named = {**play.shared.swarm_data_points, **points}
+    if play.options.get("confirmed"):
+        return f"afterwards run: {_restore_command(play, point, named, restored)}"
+    return repetition(play, {_POINTS: named}) if play.command else f"add {as_options({_POINTS: named})}"
 
 
-def _option(variable: str, value: t.Collection[str], entries: t.Sequence[str]) -> str:
-    is_plain = all(shlex.quote(entry) == entry for entry in entries) and not set(",=").intersection("".join(value))
-    return f"-e {variable}={','.join(entries)}" if is_plain else f"-e {shlex.quote(json.dumps({variable: value}))}"
+def _restore_command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.Sequence[Copy]) -> str:
+    """Return the command that reads the same repository and swarm as this run, and takes data from other points."""
+    variables: dict[str, object] = {_POINTS: points}
+    if play.shared.swarm_data_use_copy:
+        variables["swarm_data_use_copy"] = play.shared.swarm_data_use_copy
+    if any(copy.is_network for copy in restored):
+        variables["restore_data_network"] = "true"
+    cluster_ids = {info.cluster_id for info in play.infos.values()} if play.has_result("info") else set()
+    if cluster_ids - {point.cluster_id, "", None}:
+        variables["swarm_archive_cluster_id"] = point.cluster_id
+    return restore_data_command((copy.data for copy in restored), variables)
 
 
 def _version(play: Play, copy: Copy, identifier: str) -> str:

@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _FROM = "swarm_data_from"
 
@@ -58,7 +59,9 @@ class CopyChoice:
         return self._preferred.get(copy.data) is copy
 
     def _option_for(self, copy: Copy) -> str:
-        return f"-e {_FROM}={copy.source}={self._point.hostname(copy.node_id)}"
+        """Return the option that prefers a copy. It repeats the user's other choices, which it replaces."""
+        chosen = [*self._preferred.values(), copy]
+        return as_options({_FROM: {choice.source: self._point.hostname(choice.node_id) for choice in chosen}})
 
     def selected(self, selectors: t.Iterable[Selector], omitted_nodes: t.Container[str], attempted: str) -> list[Copy]:
         """The copies that are named, with those of the same dump and those of the paths inside them."""

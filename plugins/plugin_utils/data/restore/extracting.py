@@ -30,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.res
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 CONTROLLER = "localhost"
+_HOST_OPTION = "-e restore_files_host=HOST"
 #: Leaves room for the suffixes in a file name of 255 bytes.
 _LONGEST_NAME = 200
 
@@ -55,14 +56,14 @@ def extract_step(play: Play, point: Point, copy: Copy) -> ExtractStep:
     node_ids = {node.id for node in point.nodes if node.host == host}
     is_controller = host == CONTROLLER and not node_ids
     if is_controller and options.as_volume:
-        raise Refused(attempted, "a volume needs a Docker host", "Set restore_files_host to a node")
+        raise Refused(attempted, "a volume needs a Docker host", f"Name a node: add {_HOST_OPTION}")
     name = _name(point, copy)
     images: list[ImageStep] = []
     if options.raw_dump:
         snapshot = _raw_dump(copy, attempted)
         name += ".dump"
     elif copy.method == "dump" and is_controller:
-        remedy = "Set restore_files_host to a node, or get the dump itself with -e restore_files_raw_dump=true"
+        remedy = f"To get the dump itself, add -e restore_files_raw_dump=true. To build the files on a node, add {_HOST_OPTION}"
         raise Refused(attempted, "it is a dump, and only a Docker host can build its files", remedy)
     else:
         snapshot, images = _files(play, point, copy)
@@ -77,7 +78,7 @@ def _host(play: Play, point: Point, copy: Copy, attempted: str) -> str:
     former = next((node.host or node.hostname for node in point.nodes if node.id == copy.node_id), copy.node_id)
     (host,) = matching([play.options_for(RestoreFilesOptions).host.strip() or former], known)
     if host not in known:
-        remedy = "Set restore_files_host to a host of the inventory, or to localhost for the controller"
+        remedy = f"Name a host of the inventory, or localhost for the controller: add {_HOST_OPTION}"
         raise Refused(attempted, f"the inventory has no host {host}", remedy)
     return host
 

@@ -106,7 +106,7 @@ class PointHistory:
             problems = [f"The archive of recovery point {point_id} failed verification." for point_id in suspect]
             problems += [f"A newer archive cannot be read. {_without_remedy(error)}" for error in errors]
             return dataclasses.replace(chosen, archive=str(path), problems=[*chosen.problems, *problems])
-        remedy = f"Set swarm_recovery_point to another one of: {points.format_points(self._listed)}"
+        remedy = f"Add -e swarm_recovery_point=ID with another one of: {points.format_points(self._listed)}"
         lack = Refused(
             f"use recovery point {self._candidates[0].id}", "it is incomplete, and has no raft archive", remedy
         )

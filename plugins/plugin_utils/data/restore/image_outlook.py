@@ -57,7 +57,7 @@ def _remedy(service: str, origin: ImageOrigin) -> str:
     if origin.saving == "declined":
         return f"Remove the backup setting image: false from {service}, or push the image to an external registry"
     if digest and digest not in origin.ids:
-        return f"Deploy it with --resolve-image never, and list service/{service} in swarm_data_images"
+        return f"Deploy it with --resolve-image never, and add service/{service} to swarm_data_images in the inventory"
     if origin.saving == "default" and origin.source == "registry":
-        return f"Add service/{service} to swarm_data_images"
+        return f"Add service/{service} to swarm_data_images in the inventory"
     return "Correct what kept backup_data from saving the image, or push it to an external registry"

@@ -106,16 +106,16 @@ class ImageRestore:
         if not saved:
             cause = f"recovery point {point.id} has none" if selected else "the swarm has no such service"
             known = ", ".join(f"image/{name}" for name in sorted(point.images_of))
-            raise Refused(
-                attempted, cause, f"The point has: {known}" if known else "Save images with swarm_data_images"
-            )
+            raise Refused(attempted, cause, f"The point has: {known}" if known else "Pull or build the image again")
         saved = self._without_unrequested(saved)
         for service in saved:
             if current_image(point, service, ()):
                 continue
             names = ", ".join(next(iter(image.tags), image.id[:19]) for image in point.images_of[service.name])
             cause = f"service {service.name} uses {service.facts.image}, but recovery point {point.id} has {names}"
-            raise Refused(attempted, cause, "Deploy the service with that image first, or set swarm_recovery_point")
+            raise Refused(
+                attempted, cause, "Deploy the service with that image first, or choose another recovery point"
+            )
         return saved
 
     def _without_unrequested(self, services: list[Service]) -> list[Service]:
@@ -139,7 +139,10 @@ class ImageRestore:
         The cleanup that has removed an image may have taken the volumes too.
         """
         if service.name in self._lost and not self._swarm.workloads.policy.allow_empty:
-            remedy = f"Restore both with -e restore_data=service/{service.name}, or set swarm_allow_empty_volumes=true"
+            remedy = (
+                f"To restore the image and the data, add -e restore_data=service/{service.name}. "
+                "To start the service on an empty volume, add -e swarm_allow_empty_volumes=true"
+            )
             raise Refused(f"restore only the image of service {service.name}", self._lost[service.name], remedy)
 
     @functools.cached_property
@@ -173,7 +176,9 @@ class ImageRestore:
         if away := sorted({swarm.workloads.hostname(key) for key in homes.values() if key not in eligible}):
             cause = f"its data is on {', '.join(away)}, where it cannot run or which does not answer"
             raise Refused(
-                attempted, cause, f"Repair that, or restore the data too: -e restore_data=service/{service.name}"
+                attempted,
+                cause,
+                f"Bring that node back, or restore the data too: add -e restore_data=service/{service.name}",
             )
         if not eligible:
             raise Refused(attempted, "no host of this run can take its tasks", "Check its constraints, and the nodes")

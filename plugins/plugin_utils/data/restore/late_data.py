@@ -119,7 +119,10 @@ class LateData:
                 late._add(host, manager, steps, batch)
             if host in late.steps:
                 labels = (arrival.label for arrival in late.steps[host] if arrival.snapshots)
-                late.lines.append(f"{host}: the swarm will not wait for {'; then '.join(labels)}")
+                order = "; then ".join(labels)
+                late.lines.append(
+                    f"{host}: will restore after the swarm is back, while only its services wait: {order}"
+                )
             for snapshot in wanted:
                 if snapshot in may_wait or _size([snapshot]) <= SMALL:
                     continue
@@ -157,7 +160,7 @@ class LateData:
                     )
                     add_result(reports, host, hosts[host], result, is_done=True)
                     if result.released:
-                        reports.lines.append(f"Released with their data: {', '.join(result.released)}")
+                        reports.lines.append(f"Started with their data: {', '.join(result.released)}")
                 elif step.snapshots:
                     cause = (item or outcome).cause or "the host did not answer"
                     reports.problems.append(f"{host}: {step.label} was not restored: {cause}.")

@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.commands import repetition
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import matching_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ATTEMPTED, LiveRestore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
 def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget], data_points: t.Iterable[str]) -> None:
@@ -28,18 +29,16 @@ def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget], data_po
         if copy.flaw is Flaw.SUBSTITUTE and copy.lineage not in chosen_lineages and any(use.slots for use in copy.uses):
             cause = f"this repository has {point.describe(copy)} only from after its task had lost the original data"
             remedy = (
-                "Find an older recovery point with quorate.swarm.list_backups, and name its secondary repository in "
-                f"swarm_data_use_copy. To take this copy anyway, add -e swarm_recovery_point={copy.point or point.id}"
+                "If a secondary repository has an older recovery point, add -e swarm_data_use_copy=NAME. "
+                f"To take this copy anyway, add -e swarm_recovery_point={copy.point or point.id}"
             )
             raise Refused(ATTEMPTED, cause, remedy)
 
 
-def refuse_missed_tasks(
-    swarm: SwarmData, point: Point, live: LiveRestore, succession: Succession, command: str
-) -> None:
+def refuse_missed_tasks(swarm: SwarmData, point: Point, live: LiveRestore, succession: Succession, play: Play) -> None:
     """Refuse to restore data where no task uses it, while a task that gets no copy mounts that name on another node.
 
-    The name does not prove that the copy belongs to that task, so the user chooses the node. `command` repeats the run.
+    The name does not prove that the copy belongs to that task, so the user chooses the node.
     """
     missed: dict[tuple[str, str, str], list[RestoreTarget]] = collections.defaultdict(list)
     for target in live.unused_targets():
@@ -54,12 +53,14 @@ def refuse_missed_tasks(
     names = ",".join(target.copy.selector for target in targets)
     cause = f"{names} would be restored on {targets[0].host}, where no task uses it, but {service} mounts that name on {host}"
     # The map applies to all selected data of a node, so the command selects nothing else.
-    nodes = ",".join(f"{old}={new}" for old, new in {**succession.given_map(), node: host}.items())
-    options = shlex.join(["-e", f"restore_data={shlex.quote(names)}", "-e", f"restore_data_nodes={nodes}"])
-    action = f"run: {command} {options}" if command else f"repeat your command with: {options}"
+    variables = {
+        "restore_data": [target.copy.selector for target in targets],
+        "restore_data_nodes": {**succession.given_map(), node: host},
+    }
+    withdrawn = ["restore_data_confirmed"] if play.options.get("confirmed") else []
     remedy = (
-        f"To REPLACE the data of {service} with it, {action} (if it does not belong to {service}, use "
-        f"{node}={targets[0].host})"
+        f"If it does not belong to {service}, add {succession.option_with({targets[0].copy.node_id: targets[0].host})}. "
+        f"To REPLACE the data of {service} with it, {repetition(play, variables, withdrawn)}"
     )
     raise Refused(ATTEMPTED, cause, remedy)
 
@@ -89,7 +90,7 @@ def coverage_lines(swarm: SwarmData, live: LiveRestore, selectors: t.Sequence[Se
         if writers and writers.isdisjoint(named) and not any(selector.names_data(copy.data) for selector in selectors):
             yield warning(
                 f"{copy.data} is also rolled back for {', '.join(sorted(writers))}, which writes to it and was not "
-                "requested. To restore less, name single volumes or paths in restore_data"
+                "requested. To restore less, name single volumes or paths instead of the service"
             )
     removed = {use.service for target in live.targets for use in target.copy.uses} - swarm.services.keys()
     if names := ",".join(f"service/{name}" for name in sorted(removed)):

@@ -108,7 +108,7 @@ class LiveRestore:
         self._restored: set[tuple[str, LocalData]] = set()  #: host and data of the targets
         self._targets_near: dict[str, list[RestoreTarget]] = collections.defaultdict(list)  #: those a service may mount
         self._sharing: set[tuple[str, str]] = set()  #: service name and node ID of the tasks with files of a target
-        self.network = NetworkRestore(swarm)
+        self.network = NetworkRestore(swarm, succession)
         self.targets += [self._network_target(copy) for copy in copies if copy.is_network]
         local = (copy for copy in copies if not copy.is_network)
         # A copy whose own node still uses such a volume has the first claim on that node.
@@ -228,14 +228,18 @@ class LiveRestore:
                     return self._reachable(node, copy)
         if successor is None:
             hostname = self._point.hostname(copy.node_id)
-            cause = f"{self._point.describe(copy)} has no place: that node is not reachable, and no task has replaced its own"
-            raise Refused(ATTEMPTED, cause, f"Name a node with -e {_MAP}={hostname}=HOST, or none to leave it out")
+            cause = f"{copy.data} was on {hostname}, which is not reachable, and no task needs it on another node"
+            remedy = (
+                f"If you can start {hostname}, do that. Otherwise name the host that gets the data, or none to leave it "
+                f"out: add {self._succession.option_with({copy.node_id: 'HOST'})}"
+            )
+            raise Refused(ATTEMPTED, cause, remedy)
         return successor
 
     def _reachable(self, node: Node, copy: Copy) -> Node:
         if node.id not in self._swarm.facts:
             cause = f"{copy.data} is used on {node.hostname}, but {self._swarm.why_unseen(node.id)}"
-            raise Refused(ATTEMPTED, cause, "Run it on all managers and workers")
+            raise Refused(ATTEMPTED, cause, "Run the playbook on all managers and workers")
         return node
 
     # -- what happens to the services ----------------------------------------------------------------------------
@@ -430,8 +434,12 @@ class LiveRestore:
         is_per_slot = any("Task.Slot" in mount["Source"] for mount in service.mounts)
         if is_per_slot and sorted(homes) != list(range(1, len(homes) + 1)):
             numbers = ", ".join(map(str, sorted(homes)))
-            cause = f"service {service.name} has volumes per slot, and would restart without the gaps in its slots {numbers}"
-            raise Refused(ATTEMPTED, cause, f"Fill the gaps first: docker service scale {service.name}={max(homes)}")
+            cause = f"service {service.name} has a volume for each slot, and a restart would renumber its slots ({numbers}) from 1"
+            raise Refused(
+                ATTEMPTED,
+                cause,
+                f"Add the missing slots first, on a manager: docker service scale {service.name}={max(homes)}",
+            )
 
     def _checked_home(self, service: Service, spec: Json, slot: int, node_id: str, former_id: str) -> str:
         """Refuse a slot that cannot start on its node, or would start without some of its data."""
@@ -439,7 +447,7 @@ class LiveRestore:
         task = f"{service.name}.{slot}"
         node = self._usable(node_id)
         eligible = [key for key, place in self._places.items() if may_run(place, spec["TaskTemplate"])]
-        allow = "or set swarm_allow_empty_volumes=true"
+        allow = "To start the task without that data, add -e swarm_allow_empty_volumes=true"
         if node is None and service.name in self.network.users:
             free = [key for key in eligible if not self._local_data(service, spec, slot, key)]
             if free:
@@ -447,7 +455,8 @@ class LiveRestore:
         if node is None:
             if not policy.allow_empty or not eligible:
                 cause = f"task {task} would have to start too, but neither has a ready node nor gets restored data"
-                raise Refused(ATTEMPTED, cause, f"Restore service/{service.name} as a whole, {allow}")
+                remedy = f"Bring its node back, or restore service/{service.name} as a whole. {allow}"
+                raise Refused(ATTEMPTED, cause, remedy if eligible else "Activate or label a node on which it may run")
             self.lines.append(warning(f"{task} will start WITHOUT its data"))
             return eligible[0]
         if node.id not in eligible:
@@ -464,11 +473,10 @@ class LiveRestore:
             for target in self._targets_near[service.name]:
                 is_own = any(use.service == service.name and slot in use.slots for use in target.copy.uses)
                 if is_own and str(target.data) in left:
-                    mapped = {**self._succession.given_map(), self._succession.name_of(target.copy.node_id): host}
-                    nodes = ",".join(f"{old}={new}" for old, new in mapped.items())
-                    remedy = f"That data would go to {target.host}. To keep the data together, add -e {_MAP}={nodes}"
+                    option = self._succession.option_with({target.copy.node_id: host or node.hostname})
+                    remedy = f"That data would go to {target.host}. To keep the data together, add {option}"
                     raise Refused(ATTEMPTED, cause, remedy)
-            raise Refused(ATTEMPTED, cause, f"Restore that data too, list it in swarm_disposable_volumes, {allow}")
+            raise Refused(ATTEMPTED, cause, f"Restore that data too. {allow}")
         self.lines += [warning(f"{task} will start WITHOUT {data}") for data in left]
         return node.id
 

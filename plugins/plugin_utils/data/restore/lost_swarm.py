@@ -19,7 +19,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import ve
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import restoring
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import (
+    details_among,
+    kept_copy_offers,
+    point_lines,
+    with_details,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import CopyChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.host_routes import HostRoutes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_outlook import image_outlook
@@ -29,16 +34,21 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_t
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.optional_targets import OptionalTargets
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import (
     ContentChoice,
-    restore_data_command,
+    backup_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.read_path import ReadPath
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import Environments, HostSteps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.service_outcome import (
+    failing_services,
+    kept_copy_advice,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.standalone import recreation_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity, detail, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _ATTEMPTED = "restore the data"
 _WHY_KEPT = {
@@ -70,6 +80,7 @@ class DataPlan:
 
     hosts: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
     lines: list[str] = dataclasses.field(default_factory=list)
+    details: list[str] = dataclasses.field(default_factory=list)  #: see details_among()
     refusals: list[str] = dataclasses.field(default_factory=list)  #: why some dumps are not restored
     refused_services: list[str] = dataclasses.field(default_factory=list)  #: the names of those that mount them
     outdated: dict[str, list[DataCopy]] = dataclasses.field(default_factory=dict)  #: see DataMovedSinceBackup
@@ -78,6 +89,7 @@ class DataPlan:
     cluster_id: str = ""  #: of the recovery point
     read_paths: list[ReadPath] = dataclasses.field(default_factory=list)
     dependent: list[str] = dataclasses.field(default_factory=list)  #: the services that need only storage from outside
+    kept_offers: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see kept_copy_offers()
 
     @classmethod
     def of(
@@ -120,10 +132,12 @@ class DataPlan:
         plan.dependent = list(_dependent_services(point, succession))
         plan._add_read_paths(moved.targets)
         plan._add_routes(HostRoutes(targets), point, succession, is_wanted)
+        restored = list({id(target.copy): target.copy for target in targets}.values())
+        plan.kept_offers = kept_copy_offers(play, chosen, restored)
         plan.lines = [
-            *point_lines(play, chosen, list({id(target.copy): target.copy for target in targets}.values())),
+            *point_lines(play, chosen, restored, has_title=True),
             *(f"Not in the recovery point: {line}" for line in point.skipped),
-            *_declaration_lines(point),
+            *map(detail, _declaration_lines(point)),
             *succession.left_out(point, copies),
             *choice.lines,
             *moved.lines,
@@ -133,6 +147,7 @@ class DataPlan:
             *restoring.network_lines(point, wanted),
             *(warning(image.limitation) for image in images if image.limitation),
         ]
+        plan.details = details_among(plan.lines)
         plan._add_lost_images(point, is_wanted)
         return plan
 
@@ -197,13 +212,16 @@ class DataPlan:
             steps.network_paths = sorted(needed.intersection(steps.required_paths))
 
     def _empty_shares(self, play: Play) -> t.Iterator[str]:
-        for host, outcome in play.outcomes("data_checked", DataRestoreResult).items():
+        outcomes = play.outcomes("data_checked", DataRestoreResult)
+        empty = sorted({path for outcome in outcomes.values() if outcome.value for path in outcome.value.empty_paths})
+        for host, outcome in outcomes.items():
             for path in outcome.value.empty_paths if outcome.value else ():
+                option = as_options({"swarm_disposable_volumes": [*play.shared.swarm_disposable_volumes, *empty]})
                 yield (
                     f"{host}: the network storage at {path} is empty, but had files at the backup, so "
-                    f"{', '.join(self.hosts[host].required_paths[path])} would start without them. Mount it. If it is rightly empty or lost, "
-                    "list the path in swarm_disposable_volumes for this run only. After a loss, run the printed restore_data "
-                    "command right after the restore."
+                    f"{', '.join(self.hosts[host].required_paths[path])} would start without them. Mount it. "
+                    f"If it is rightly empty or its files are lost, add {option}. "
+                    "To get lost files back, run the restore_data command above right after the restore."
                 )
 
     def _add_read_paths(self, targets: t.Iterable[RestoreTarget]) -> None:
@@ -248,11 +266,12 @@ class DataPlan:
         found = restoring.describe(play, "data_checked", self.hosts, is_done=False)
         kept = self.kept(play, "data_checked", is_done=False)
         problems = [*self.refusals, *found.problems, *kept.problems]
-        lines = [*self.lines, *found.lines, *kept.closing_warnings, *map(warning, problems)]
+        lines = [*with_details(self.lines, self.details), *found.lines, *kept.closing_warnings, *map(warning, problems)]
         if problems:
             lines.append(warning("everything else will be restored, and the run will then fail"))
-        lines += ContentChoice(play).offers(found.undecided, operation, self.cluster_id, is_done=False)
-        lines += [data.stopping_advice(self.cluster_id) for data in found.in_use]
+        advice = ContentChoice(play).offers(found.undecided, operation, self.cluster_id)
+        advice += [data.stopping_advice(self.cluster_id) for data in found.in_use]
+        lines += map(detail, advice) if restoring.is_carried_out(play) else advice  # its report has the advice again
         return Plan(lines=lines, failures=[*found.failures, *self._empty_shares(play)])
 
     def kept(self, play: Play, name: str, *, is_done: bool = True) -> DataRestored:
@@ -261,7 +280,7 @@ class DataPlan:
         for (reason, severity, point), places in self._kept_places(play, name).items():
             names = abridged(f"{data} on {host}" for host, data in places)
             sentence = f"{'Kept' if is_done else 'Will be kept'} instead of restored, {_WHY_KEPT[reason]}: {names}"
-            command = restore_data_command((data for host, data in places), point, self.cluster_id)
+            command = backup_command((data for host, data in places), point, self.cluster_id)
             others = self._other_hosts(places)
             caveat = f" (this also replaces the data of that name on {abridged(others)})" if others else ""
             advice = f"{sentence}. If it is damaged or outdated, take the backup{caveat}: {command}"
@@ -303,8 +322,14 @@ class DataPlan:
         return places
 
     def outcome(self, play: Play) -> DataRestored:
-        """What restored() has found. If there was nothing to restore, the dry run says what was kept."""
-        return play.outcome("data_outcome", DataRestored).value or self.kept(play, "data_checked")
+        """What restored() has found. If there was nothing to restore, the dry run says what was kept.
+
+        For a service that has its data and does not run, it offers a kept copy.
+        """
+        found = play.outcome("data_outcome", DataRestored).value or self.kept(play, "data_checked")
+        failing = [name for name in failing_services(play) if f"service/{name}" not in found.held_back]
+        advice = kept_copy_advice(failing, self.kept_offers)
+        return dataclasses.replace(found, closing_warnings=[*found.closing_warnings, *advice])
 
     def has_work(self, play: Play) -> bool:
         """Whether the dry run has found anything to restore."""
@@ -324,11 +349,11 @@ class DataPlan:
                 f"The data of {', '.join(waiting)} is not restored, because other content is in its place. A service waits "
                 "for your choice, unless it runs already, only reads the data, or is global."
             )
-        problems += ContentChoice(play).offers(found.undecided, operation, self.cluster_id, is_done=True)
+        problems += ContentChoice(play).offers(found.undecided, operation, self.cluster_id)
         problems += [data.stopping_advice(self.cluster_id) for data in found.in_use]
         if failed := [name for name in names if name not in waiting]:
             problems.append(
-                f"{', '.join(failed)} will not start on empty data, unless the swarm already has it, and it is global or "
+                f"{', '.join(failed)} will not start on empty data, unless the service exists already, and is global or "
                 "only reads the data. Correct the cause, and run the same command again: what was restored stays."
             )
         kept = self.kept(play, "data_restored")

@@ -42,10 +42,12 @@ class MovedTag:
         )
         if not (self.local_name or self.saved):
             return text + "deploy the former version"
-        if not self.local_name:
-            text += f"load the former one with restore_data=image/{self.service}, and "
         command = shlex.join(["docker", "tag", self.local_name or restored_tag(self.recorded_id), self.tag])
-        return text + f"run on {self.host}: {command}. A pull moves the tag again, so deploy a fixed version too"
+        if self.local_name:
+            text += "run"
+        else:
+            text += f"load the former one: ansible-playbook quorate.swarm.restore_data -e restore_data=image/{self.service}. Then run"
+        return f"{text} on {self.host}: {command}. A pull moves the tag again, so deploy a fixed version too"
 
 
 class MovedTags:

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import NONE, Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network_storage import (
     NetworkStorage,
@@ -23,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _EXTRACT = "extract the files with quorate.swarm.restore_files"
 
@@ -35,8 +37,9 @@ class NetworkRestore:
         names: The volumes and paths that lead to it, by host.
     """
 
-    def __init__(self, swarm: SwarmData) -> None:
+    def __init__(self, swarm: SwarmData, succession: Succession) -> None:
         self._swarm = swarm
+        self._succession = succession
         self._targets: list[RestoreTarget] = []
         self._declared: dict[LocalData, str] = {}  #: the host that replaces each
         self.users: set[str] = set()
@@ -70,7 +73,11 @@ class NetworkRestore:
         nodes = [key for key in nodes if network_lineage(copy.data, remotes[key]) == copy.lineage] or nodes
         if len({remotes[key] for key in nodes}) > 1:
             cause = f"{', '.join(self._swarm.hosts[key] for key in nodes)} have different storage of that name"
-            raise Refused(attempted, cause, f"Choose one with -e restore_data_nodes={copy.node_id}=HOST")
+            raise Refused(
+                attempted,
+                cause,
+                f"Choose one of these hosts: add {self._succession.option_with({copy.node_id: 'HOST'})}",
+            )
         target = RestoreTarget(copy, self._swarm.hosts[nodes[0]], candidates[nodes[0]].source, remote=remotes[nodes[0]])
         self._require_separate(target)
         self._targets.append(target)
@@ -82,7 +89,8 @@ class NetworkRestore:
         node_id = next(key for key in self._swarm.facts if self._swarm.hosts[key] == target.host)
         if not target.remote and self._swarm.remote_of(node_id, target.data):
             cause = f"the copy is of local data, but on {target.host} that name is network storage"
-            remedy = f"Leave it out with -e restore_data_nodes={target.copy.node_id}=none, or {_EXTRACT}"
+            option = self._succession.option_with({target.copy.node_id: NONE})
+            remedy = f"You can {_EXTRACT}. To leave out the data of that node, add {option}"
             raise Refused(f"restore {target.data}", cause, remedy)
 
     def add_if_declared(self, target: RestoreTarget) -> None:
@@ -98,7 +106,8 @@ class NetworkRestore:
         first = self._declared.setdefault(target.data, target.host)
         if first != target.host:
             cause = f"it is in swarm_shared_volumes, and {first} would replace it at the same time"
-            remedy = f"Restore it from one node at a time, with -e restore_data_nodes={target.copy.node_id}=none"
+            option = self._succession.option_with({target.copy.node_id: NONE})
+            remedy = f"Restore it from one node at a time: add {option}"
             raise Refused(f"restore {target.data} on {target.host}", cause, remedy)
         for node in self._swarm.nodes.values():
             self.users.update(service.name for service, dummy in self._swarm.mounts.naming(target.data, node))
@@ -132,7 +141,12 @@ class NetworkRestore:
         for other in self._targets:
             if paths_overlap(other.remote, target.remote) or other.data == target.data:
                 cause = f"it may be the same network storage as {other.data} on {other.host}"
-                remedy = "Restore one at a time, the outer one first. Select by name, or with restore_data_nodes"
+                outer = min(other, target, key=lambda candidate: len(candidate.remote))
+                option = as_options({"restore_data": [outer.data.selector]})
+                if other.data == target.data:
+                    outer = other
+                    option = self._succession.option_with({target.copy.node_id: NONE})
+                remedy = f"Restore one at a time. To begin with {outer.data} on {outer.host}, add {option}"
                 raise Refused(f"restore {target.data} on {target.host}", cause, remedy)
 
     def _add_users(self, target: RestoreTarget, node_id: str) -> None:

@@ -6,9 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import json
-import re
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
@@ -17,6 +14,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import abrid
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names import names_of
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import ContentSummary, OtherContent
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.commands import (
+    repetition,
+    restore_data_command,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
@@ -52,7 +53,7 @@ class UndecidedData:
         return (
             f"{self.host}: before you take the backup of {self.data}, stop {abridged(self.content.containers)}. "
             "In a running swarm, this command stops the services for you: "
-            f"{restore_data_command([self.data], self.point, cluster_id)}"
+            f"{backup_command([self.data], self.point, cluster_id)}"
         )
 
 
@@ -90,17 +91,14 @@ class ContentChoice:
         """Whether the user has asked for the backup of exactly this volume or path."""
         return any(selector.text == data.selector for selector in self._selectors[_TAKE])
 
-    def offers(
-        self, undecided: t.Sequence[UndecidedData], operation: str, cluster_id: str, *, is_done: bool
-    ) -> list[str]:
+    def offers(self, undecided: t.Sequence[UndecidedData], operation: str, cluster_id: str) -> list[str]:
         """The commands that finish a restore or replay from a point of this swarm, one for each choice."""
         if not undecided:
             return []
         entries = list(dict.fromkeys(found.data.selector for found in undecided))
-        now = " now" if is_done else ""  # the summary would not repeat the very lines of the plan
         lines = [
-            f"To take the backup{now} and set the content aside, {self._command(_TAKE, entries, operation)}",
-            f"To keep the content{now} and go without the backup, {self._command(_KEEP, entries, operation)}",
+            f"To take the backup and set the content aside, {self._command(_TAKE, entries, operation)}",
+            f"To keep the content and go without the backup, {self._command(_KEEP, entries, operation)}",
         ]
         if not all(found.content.outdated_since for found in undecided):
             lines.append(
@@ -115,29 +113,24 @@ class ContentChoice:
         return lines
 
     def _command(self, variable: str, entries: t.Iterable[str], operation: str) -> str:
-        settings = [_list_setting(variable, [*(selector.text for selector in self._selectors[variable]), *entries])]
-        is_confirmed = self._play.options.get("confirmed")
-        if is_confirmed and not self._play.check and self._play.options.get("replace_state"):  # this run replaces it
-            settings.append(f"{operation}_replace_state=false")
-        if not is_confirmed:
-            settings.append(f"{operation}_confirmed=true")
-        options = " ".join(f"-e {shlex.quote(setting)}" for setting in settings)
-        return f"run: {self._play.command} {options}" if self._play.command else f"repeat your command with: {options}"
+        """Only a plan that awaits its confirmation offers a confirmed command."""
+        play = self._play
+        variables: dict[str, object] = {
+            variable: [*(selector.text for selector in self._selectors[variable]), *entries]
+        }
+        withdrawn = []
+        if not play.options.get("confirmed"):
+            variables[f"{operation}_confirmed"] = "true"
+        elif not play.check:
+            withdrawn.append(f"{operation}_confirmed")
+            if play.options.get("replace_state"):  # this run replaces it
+                withdrawn.append(f"{operation}_replace_state")
+        return repetition(play, variables, withdrawn)
 
 
-def restore_data_command(data: t.Iterable[LocalData], point: str, cluster_id: str) -> str:
-    """The command that plans to replace these volumes and paths by their copies in a point."""
-    setting = _list_setting("restore_data", list(dict.fromkeys(part.selector for part in data)))
-    return (
-        f"ansible-playbook quorate.swarm.restore_data -e {shlex.quote(setting)} "
-        f"-e swarm_recovery_point={point} -e swarm_archive_cluster_id={cluster_id}"
-    )
-
-
-def _list_setting(variable: str, entries: t.Sequence[str]) -> str:
-    if all(re.fullmatch(r"[\w./-]+", entry) for entry in entries):
-        return f"{variable}={','.join(entries)}"
-    return json.dumps({variable: entries})
+def backup_command(data: t.Iterable[LocalData], point: str, cluster_id: str) -> str:
+    """Return the command that plans to replace these volumes and paths by their copies in a point."""
+    return restore_data_command(data, {"swarm_recovery_point": point, "swarm_archive_cluster_id": cluster_id})
 
 
 def _side(summary: ContentSummary) -> str:

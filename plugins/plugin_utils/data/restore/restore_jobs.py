@@ -95,5 +95,5 @@ def _of_job(service: Service, rerun: t.Container[str]) -> Treatment:
         command = f"docker service update --detach --label-add {SCHEDULED}=false {name}"
         line = f"scheduled job {name} will be left alone. If it is due during the restore, suspend it first: {command}"
         return Treatment(stops=False, line=line)
-    how = f"docker service update --force {name}" if is_job(spec) else f"add -e swarm_rerun_jobs={name}"
+    how = f"docker service update --detach --force {name}" if is_job(spec) else f"add -e swarm_rerun_jobs={name}"
     return Treatment(stops=False, line=f"job {name} will not run again. To run it on the restored data: {how}")

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restore_steps import (
@@ -22,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     is_named,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted, size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import DataRestoreResult, RestoredData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Copy,
@@ -32,6 +31,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.task_names import task_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import older_data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.commands import restore_data_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.host_routes import HostRoutes, RouteStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import UndecidedData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
@@ -39,10 +39,19 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.command
     has_restore_command,
     restore_command,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, prefixed, warning, with_brief
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    condensed,
+    detail,
+    prefixed,
+    warning,
+    with_brief,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
-_ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
+ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
+_INCONSISTENT = ", which may be inconsistent"
+#: The ordinary rows of a host that the plan of a confirmed run still prints one by one.
+_MOST_ROWS = 2
 _KEPT = {
     "survived": "has survived, and {} kept instead of the backup",
     "restored": "is already restored",
@@ -130,9 +139,9 @@ def host_steps(
             cause = f"{point.describe(first)} and {point.describe(copy)} would both be restored on {target.host}"
             raise Refused(attempted, cause, "Map these nodes to different hosts, or one of them to none")
         by_snapshot[target.host, copy.snapshot].append(target)
-        details = f"{size_text(copy.size)}, {'copy' if copy.is_optional else _ORIGINS[copy.method]} of {copy.created}"
+        details = f"{size_text(copy.size)}, {'copy' if copy.is_optional else ORIGINS[copy.method]} of {copy.created}"
         if copy.method == "live" and not copy.is_optional:
-            details += ", which may be inconsistent"
+            details += _INCONSISTENT
         if path := bound_path(copy.options):
             details += f", bound to {path}"
         named_path = bound_path(copy.options) if copy.kind == "volume" else copy.source
@@ -277,14 +286,9 @@ def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
     for copy in copies:
         if not copy.is_network:
             continue
-        name = shlex.quote(copy.selector)
-        lines.append(
-            warning(
-                f"{copy.data} is network storage, and is NOT restored. To replace its content, run "
-                f"ansible-playbook quorate.swarm.restore_data -e restore_data={name} -e restore_data_network=true "
-                f"-e swarm_recovery_point={copy.point or point.id}"
-            )
-        )
+        variables = {"restore_data_network": "true", "swarm_recovery_point": copy.point or point.id}
+        command = restore_data_command([copy.data], variables)
+        lines.append(warning(f"{copy.data} is network storage, and is NOT restored. To replace its content: {command}"))
     return lines
 
 
@@ -299,13 +303,18 @@ class HostReports(Plan):
     older: dict[str, str] = dataclasses.field(default_factory=dict)  #: a sentence on each service with older data
 
 
+def is_carried_out(play: Play) -> bool:
+    """Whether the run goes on after its plan, so that nobody reads the plan to decide."""
+    return bool(play.options.get("confirmed")) and not play.check
+
+
 def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done: bool) -> HostReports:
     """Describe a registered result of swarm_data_restore. Each host that has work and did not succeed is a failure."""
     described = HostReports()
     for host, own in steps.items():
         outcome = play.outcome(name, DataRestoreResult, host)
         if outcome.value:
-            add_result(described, host, own, outcome.value, is_done=is_done)
+            add_result(described, host, own, outcome.value, is_done=is_done, is_brief=is_carried_out(play))
         elif own.has_only_optional_work:
             missing = [*own.optional_paths, *(["its saved images"] if own.images else [])]
             described.lines.append(warning(f"{host} cannot get {', '.join(missing)}: {outcome.cause}"))
@@ -316,13 +325,17 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
     return described
 
 
-def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRestoreResult, *, is_done: bool) -> None:
-    images = dict.fromkeys(loaded for loaded in result.images if loaded not in result.failed_images)
-    heading = "RESULT" if is_done else "PLAN"
-    verb = "loaded" if is_done else "will load"
-    for image in images:
-        row = {"NODE": host, "DATA": f"image {image}", heading: verb}
-        reports.lines.append(with_brief(f"{host}: {verb} image {image}", row))
+def add_result(
+    reports: HostReports,
+    host: str,
+    steps: HostSteps,
+    result: DataRestoreResult,
+    *,
+    is_done: bool,
+    is_brief: bool = False,
+) -> None:
+    """Add what a host has reported. With `is_brief`, its ordinary rows of a long plan are counted in one."""
+    reports.lines += _table_lines(host, steps, result, is_done=is_done, is_brief=is_brief)
     reports.problems += [f"{host}: {problem}" for problem in result.failed_images.values()]
     reports.lines += [warning(f"{host}: {problem}") for problem in result.skipped_images.values()]
     for data in result.data:
@@ -331,9 +344,6 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
         name = str(LocalData(data.kind, data.source))
         if data.action != "failed":
             reports.older.update({} if data.action == "kept" else steps.older.get(name, {}))
-            line = _data_line(data, steps, is_done)
-            row = {"NODE": host, "DATA": name, heading: line.replace(f"{name} ", "", 1)}
-            reports.lines.append(with_brief(f"{host}: {line}", row))
             continue
         users = steps.users.get(name, [])
         subject = f"{name} of {', '.join(users)}" if users else name
@@ -352,7 +362,6 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
         else:
             reports.problems.append(problem)
             reports.without_data += users
-    reports.lines += _created_lines(host, result, is_done=is_done)
     reports.lines += [prefixed(f"{host}: ", note) for note in result.notes]
     failed = [restored.source for restored in result.data if restored.action == "failed"]
     for path in result.missing_paths:
@@ -362,17 +371,50 @@ def add_result(reports: HostReports, host: str, steps: HostSteps, result: DataRe
         reports.lines.append(
             warning(
                 f"{host} lacks {path}, which the recovery point does not have. "
-                f"{', '.join(users)} cannot start there until you put its content there. If it may be empty, create it and "
-                "list it in swarm_disposable_volumes"
+                f"{', '.join(users)} cannot start there until you put its content there. If it may be empty, create it, and "
+                "list it under swarm_disposable_volumes in the inventory"
             )
         )
 
 
-def _created_lines(host: str, result: DataRestoreResult, *, is_done: bool) -> t.Iterator[str]:
-    verb = "created" if is_done else "will create"
+def _table_lines(host: str, steps: HostSteps, result: DataRestoreResult, *, is_done: bool, is_brief: bool) -> list[str]:
+    """Return a line for each image, volume and path. A result repeats no row of the plan, unless it names previous data."""
+    ordinary = []
+    notable = []
+
+    def line_of(name: str, text: str) -> str:
+        row = {
+            "NODE": host,
+            "DATA": name,
+            "RESULT" if is_done else "PLAN": text.replace(f"{name} ", "", 1).removesuffix(f" {name}"),
+        }
+        return with_brief(f"{host}: {text}", row)
+
+    images = dict.fromkeys(loaded for loaded in result.images if loaded not in result.failed_images)
+    for image in images:
+        ordinary.append(line_of(f"image {image}", f"{'loaded' if is_done else 'will load'} image {image}"))
+    counts = collections.Counter({"image": len(images)})
+    for data in result.data:
+        if data.action in ("postponed", "failed"):
+            continue
+        name = str(LocalData(data.kind, data.source))
+        line = line_of(name, _data_line(data, steps, is_done))
+        is_plain = data.action == "restored" and _INCONSISTENT not in line
+        if data.set_aside or not (is_done or is_plain):
+            notable.append(line)
+        else:
+            ordinary.append(line)
+            counts[data.kind] += 1
     for path, target in result.created_paths.items():
-        name = f"link {path} -> {target}" if target else f"disposable directory {path}"
-        yield with_brief(f"{host}: {verb} {name}", {"NODE": host, "DATA": name, "RESULT" if is_done else "PLAN": verb})
+        name = f"link {path} -> {target}" if target else f"empty directory {path}"
+        line = line_of(name, f"{'created' if is_done else 'will create'} {name}")
+        notable.append(detail(line) if is_done else line)
+    if is_done:
+        ordinary = condensed(ordinary)
+    elif is_brief and len(ordinary) > _MOST_ROWS:
+        summary = ", ".join(counted(number, kind) for kind, number in counts.items() if number)
+        ordinary = condensed(ordinary, {"NODE": host, "DATA": summary, "PLAN": "will restore"})
+    return [*ordinary, *notable]
 
 
 def report_older_data(report: Plan, older: t.Mapping[str, str]) -> None:

@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 #: In a map of nodes, the replacement of one whose data is left out.
 NONE = "none"
@@ -91,6 +92,11 @@ class Succession:
 
     def given_map(self) -> dict[str, str]:
         return {self.name_of(node_id): self.hosts.get(node_id, NONE) for node_id in sorted(self.given)}
+
+    def option_with(self, hosts: t.Mapping[str, str]) -> str:
+        """Return the option that also maps these node IDs. It repeats the user's map, which it replaces."""
+        added = {self.name_of(node_id): host for node_id, host in hosts.items()}
+        return as_options({self.variable: {**self.given_map(), **added}})
 
     def refuse_host_elsewhere(self, node_id: str) -> None:
         """Raise Refused if a node lacks a host because the host of its name is in another swarm."""
@@ -188,13 +194,12 @@ class Succession:
             raise Refused("restore the data", cause, f"Repair these hosts, or name others in {self.variable}")
         for node_id in with_data:
             self.refuse_host_elsewhere(node_id)
-        homeless = [point.hostname(key) for key in with_data if key not in self.hosts and key not in self.given]
+        homeless = [key for key in with_data if key not in self.hosts and key not in self.given]
         if homeless:
             free = [host for host, info in self.infos.items() if not info.is_silent and host not in self.hosts.values()]
-            example = ",".join(f"{name}=HOST" for name in homeless)
             raise Refused(
                 "restore the data",
-                f"no reachable host has the name or the node ID of {', '.join(homeless)}, which had data "
+                f"no reachable host has the name or the node ID of {', '.join(map(point.hostname, homeless))}, which had data "
                 f"(hosts that replace no node: {', '.join(free) or NONE})",
-                f"Add -e {self.variable}={example}, with {NONE} as HOST to leave that node's data out",
+                f"Name the host that gets that data, or {NONE} to leave it out: add {self.option_with(dict.fromkeys(homeless, 'HOST'))}",
             )

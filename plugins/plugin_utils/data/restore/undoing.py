@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
@@ -16,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import recorded_choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 CANCEL = "ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
 GIVE_UP = (
@@ -42,16 +42,16 @@ def undo_lines(
     `untouched` has, by the data's selector, the nodes of the recovery point whose copy has overwritten nothing.
     """
     stored = [item for item in data if item.undo]
-    by_nodes: dict[str, list[str]] = {}
+    by_nodes: dict[tuple[str, ...], list[str]] = {}
     for name in sorted({LocalData(item.kind, item.source).selector for item in stored}):
-        nodes = ",".join(f"{node}=none" for node in (untouched or {}).get(name, ()))
-        by_nodes.setdefault(nodes, []).append(name)
+        by_nodes.setdefault(tuple((untouched or {}).get(name, ())), []).append(name)
     lines = []
     for nodes, names in by_nodes.items():
         options = _options(in_place_request(names, min(item.undo for item in stored)))
-        options += f" -e restore_data_nodes={shlex.quote(nodes)}" if nodes else ""
+        if nodes:
+            options += " " + as_options({"restore_data_nodes": dict.fromkeys(nodes, "none")})
         lines.append(
-            f"The previous data is in the repository. To get it back, run ansible-playbook quorate.swarm.restore_data {options}"
+            f"The previous data is in the repository. To get it back: ansible-playbook quorate.swarm.restore_data {options}"
         )
     return lines
 
@@ -77,12 +77,12 @@ def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
     others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
     return [
         warning(
-            f"this run gives up an unfinished undo. For the data of that undo, run ansible-playbook quorate.swarm.restore_data {options}"
+            f"this run gives up an unfinished undo. For the data of that undo: ansible-playbook quorate.swarm.restore_data {options}"
         )
         for options in sorted(others)
     ]
 
 
 def _options(request: Json) -> str:
-    mode = f"restore_data_undo={request['undo']}" if request.get("undo") else "restore_data_in_place=true"
-    return shlex.join(["-e", f"restore_data={shlex.quote(','.join(map(str, request['data'])))}", "-e", mode])
+    mode = {"restore_data_undo": request["undo"]} if request.get("undo") else {"restore_data_in_place": "true"}
+    return as_options({"restore_data": request["data"], **mode})

@@ -188,7 +188,10 @@ class UnfinishedRestores:
                     if key not in self._staged:
                         name = self._swarm.workloads.hostname(key)
                         cause = f"the data of service {service.name} on {name} cannot be inspected"
-                        remedy = f"Bring that host back, or finish the restore with -e restore_data_nodes={name}=HOST"
+                        remedy = (
+                            "Bring that host back. If it is lost, repeat the restore instead of cancelling it, and name "
+                            f"the host that gets the data: add -e restore_data_nodes={name}=HOST"
+                        )
                         raise Refused(ATTEMPTED, cause, remedy)
                 yield self._restart(service, restore)
 
@@ -207,7 +210,8 @@ class UnfinishedRestores:
             lacking += [text for slot, key in homes for text in self._lacking(service, slot, self._swarm.nodes[key])]
         if lacking and not self._swarm.workloads.policy.allow_empty:
             cause = f"service {service.name} would start without {', '.join(lacking)}"
-            raise Refused(ATTEMPTED, cause, "Finish the restore, or set swarm_allow_empty_volumes=true")
+            remedy = "Finish the restore. To start the service without that data, add -e swarm_allow_empty_volumes=true"
+            raise Refused(ATTEMPTED, cause, remedy)
         nodes = [key for dummy, key in homes]
         where = ", ".join(map(self._swarm.workloads.hostname, nodes)) or "its nodes"
         data = "the restored data, which is all in place" if restore.is_in_place else "the data from before the restore"

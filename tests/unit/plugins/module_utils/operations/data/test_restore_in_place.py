@@ -96,7 +96,7 @@ def test_a_full_disk_names_the_restore_in_place_which_can_be_undone(scene, monke
     bad = record(scene.tree)
     with monkeypatch.context() as patch:
         patch.setattr(disk, "MARGIN", 1 << 60)
-        assert "set in_place=true" in scene.restore(in_place=False)["msg"]
+        assert "add -e restore_data_in_place=true" in scene.restore(in_place=False)["msg"]
         assert actions(scene.restore(check=True)) == ["overwritten"] and record(scene.tree) == bad
         assert scene.restore()["data"][0]["undo"] == FIRST
     assert record(scene.tree) == good and (scene.node.folder / "outside").read_text() == BAD["page"]

@@ -68,7 +68,7 @@ def test_a_release_follows_the_data_of_each_service(first, order):
 )
 def test_only_data_that_no_task_can_reach_may_wait(source, mounts, waits):
     late = planned({source: 1000}, mounts)
-    assert bool(late.postponed) is waits and ("will not wait" if waits else "comes first") in late.lines[0]
+    assert bool(late.postponed) is waits and ("after the swarm is back" if waits else "comes first") in late.lines[0]
 
 
 def test_the_swarm_waits_for_the_data_of_a_registry_that_its_services_need():

@@ -130,7 +130,7 @@ def test_a_task_that_gets_data_on_its_node_does_not_move_to_another_copy(copies)
 def test_storage_that_is_declared_shared_is_swapped_by_one_node_with_all_its_users_stopped(declared):
     copies = [copy_of("/mnt/media", node, use("web", "/mnt/media", 0)) for node in ("w1", "w2")]
     web = app("web", "/mnt/media", on=["w1", "w2"], is_global=True)
-    with pytest.raises(Refused, match=r"w1 would replace it at the same time.*restore_data_nodes=id-w2=none"):
+    with pytest.raises(Refused, match=r"w1 would replace it at the same time.*restore_data_nodes=w2=none"):
         restore(copies, web, swarm_shared_volumes=[declared])
     assert outcome(copies[:1], web, swarm_shared_volumes=[declared]) == (["/mnt/media@w1"], {"web": ["w1", "w2"]})
 

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_sw
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import ContentChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import brief_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.tests.unit import hosts
@@ -106,11 +107,14 @@ def test_other_content_is_shown_beside_the_backup_with_a_command_for_each_choice
     result = {"w1": {"data": [{"kind": "volume", "source": "db", "action": "failed", "other_content": content}]}}
     plan, play = planned(point_of(DB, db="load"), data_checked=result, data_restored=result)
     play.command = "ansible-playbook site.yml"
-    for lines in (plan.checked(play).lines, plan.restored(play).problems):
-        text = " ".join(lines)
+    awaiting = plan.checked(play).lines
+    play.options = {**play.options, "confirmed": True}
+    play.command += " -e restore_confirmed=true"
+    for lines, confirmation in ((awaiting, " -e restore_confirmed=true"), (plan.restored(play).problems, "")):
+        text = "\n".join(lines)
         assert "3 files, 2 kB, newest change 2026-02-01" in text and "a dump of 5.0 MB, made 2026-01-31" in text
-        assert "ansible-playbook site.yml -e swarm_data_take_backup=volume/db -e restore_confirmed=true" in text
-        assert "ansible-playbook site.yml -e swarm_data_keep_content=volume/db -e restore_confirmed=true" in text
+        assert f"ansible-playbook site.yml -e swarm_data_take_backup=volume/db{confirmation}\n" in text
+        assert f"ansible-playbook site.yml -e swarm_data_keep_content=volume/db{confirmation}\n" in text
         assert "stop compose-db" in text
     assert plan.restored(play).held_back == ["service/db"]
 
@@ -226,3 +230,18 @@ def test_content_that_has_missed_backups_is_not_offered_as_newer_data(since):
     plan, play = planned(point_of(DB, db="load"), data_checked=result)
     text = " ".join(plan.checked(play).lines)
     assert (f"missed the backups since {since}" in text, "your own newer data" in text) == (bool(since), not since)
+
+
+def test_a_confirmed_run_counts_its_ordinary_copies_and_then_names_only_the_previous_data():
+    copies = [*(copy_of(name, "w1") for name in "abcd"), copy_of("busy", "w1", method="live")]
+    data = [{"kind": "volume", "source": name, "action": "restored"} for name in ("a", "b", "c", "busy")]
+    data.append({"kind": "volume", "source": "d", "action": "replaced", "set_aside": "d.before"})
+    plan, play = planned(point_of(*copies), data_checked={"w1": {"data": data}}, data_restored={"w1": {"data": data}})
+
+    def rows(lines):
+        return [row["DATA"] for line in lines for row in brief_of(line) if isinstance(row, dict)]
+
+    assert len(rows(plan.checked(play).lines)) == 5
+    play.options = {**play.options, "confirmed": True}
+    assert rows(plan.checked(play).lines) == ["3 volumes", "volume busy", "volume d"]
+    assert rows(plan.restored(play).lines) == ["volume d"]

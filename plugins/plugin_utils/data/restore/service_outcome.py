@@ -8,15 +8,27 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import Statistics
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
 @dataclasses.dataclass(frozen=True)
+class _ServiceProblem:
+    kind: str
+    service: str
+    failed: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class _ApplicationStats:
+    """What is needed of the statistic quorate_applications."""
+
+    problems: list[_ServiceProblem] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
 class _Published:
-    data: dict[str, Statistics] = dataclasses.field(default_factory=dict)
+    data: dict[str, _ApplicationStats] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -31,8 +43,8 @@ def failing_services(play: Play) -> set[str]:
     if not play.has_result("applications"):
         return set()
     published = play.outcome("applications", object).read_as(_ApplicationCheckResult).ansible_stats
-    problems = published.data.get("quorate_applications", Statistics()).problems
-    return {problem.service for problem in problems if problem.failed or problem.kind == BELOW_REPLICAS}
+    problems = published.data.get("quorate_applications", _ApplicationStats()).problems
+    return {problem.service for problem in problems if problem.failed or problem.kind == "service_below_replicas"}
 
 
 def kept_copy_advice(failing: t.Iterable[str], offers: t.Mapping[str, t.Sequence[str]]) -> list[str]:

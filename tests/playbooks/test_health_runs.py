@@ -54,7 +54,7 @@ def test_a_restarted_manager_is_unlocked(site: Site) -> None:
     site.world.add_swarm(RED, ["m1", "m2", "m3"], key=KEY)
     site.world.hosts["m2"].update(engine=False)
     run = site.play("health", "health_remedy=restart", "health_confirmed=yes", swarm_unlock_keys=[KEY])
-    assert run.status == 0 and "3 of 3 managers reachable" in run.output, run.output
+    assert run.status == 0 and "3 of 3 managers are reachable" in run.output, run.output
 
 
 def test_each_damaged_manager_is_diagnosed_and_none_is_started(site: Site) -> None:
@@ -78,3 +78,12 @@ def test_a_reboot_command_of_the_play_is_rendered_for_the_lost_host(site: Site) 
     play = write_play(site, "all", roles=["quorate.swarm.health"], vars=variables)
     run = site.play(play, health_remedy="reboot", health_confirmed=True, swarm_wait_timeout=1)
     assert [path.name for path in site.controller.glob("cycled-*")] == ["cycled-m2"], run.output
+
+
+def test_health_and_report_end_with_their_verdict(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    site.callback = "quorate.swarm.summary"
+    lines = site.play("health").output.splitlines()
+    assert len(lines) <= 6 and lines[-1].startswith("The swarm is healthy."), lines
+    output = " ".join(site.play("report", report_directory=str(site.controller)).output.split())
+    assert f"The report was written on the controller: {site.controller}/quorate-swarm.html" in output

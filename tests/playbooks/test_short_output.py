@@ -88,7 +88,7 @@ def test_reports_end_with_their_verdict_and_problems(site: Site) -> None:
     lines = screen(site.play("health", "health_fault_tolerance=2", **options), status=2)
     before, dummy, ending = "\n".join(lines).partition("] Failed.\n")
     assert "15 volumes backed up" in before and "data01" not in before
-    assert ending.startswith(f"swarm {RED}: 1 error")
+    assert ending.startswith("The swarm has 1 error")
     assert ending.count("ERROR") == 1 and ending.endswith("health_fault_tolerance=1")
 
     site.world.hosts["w1"]["unreachable"] = "it is off"

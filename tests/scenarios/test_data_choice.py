@@ -50,7 +50,9 @@ def test_a_pruned_image_is_restored_without_the_older_data(site):
     )
     specs = markers.specs(m1)
 
-    run = site.run("restore_data", "restore_data=image/db", "restore_data_confirmed=true")
+    advice = site.run("health", "health_fail_on=never").stdout.partition("To restore it and no data")[2]
+    option = advice.partition("quorate.swarm.restore_data -e ")[2].split()[0].rstrip(".")
+    run = site.run("restore_data", option, "restore_data_confirmed=true")
 
     after = markers.tasks(site.lab, 3)
     assert (after["db.1"].identity, after["wiki.1"], markers.specs(m1)) == ("newer", before["wiki.1"], specs)

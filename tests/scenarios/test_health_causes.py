@@ -43,7 +43,10 @@ class TestRunningSwarm:
         with running.firewall("w2", "INPUT -p udp --dport 4789 -j DROP"):
             found = running.findings()
             assert set(found) == {("overlay_port_blocked", "w2")}
-            running.follow(found["overlay_port_blocked", "w2"]["remedy"])
+            remedy = found["overlay_port_blocked", "w2"]["remedy"]
+            sources = ",".join(re.findall(r"\d+(?:\.\d+){3}", remedy))
+            (port,) = re.findall(r"(\d+)/udp", remedy)
+            running["w2"].run(f"iptables -I INPUT -p udp --dport {port} -s {sources} -j ACCEPT")
             assert running.findings() == {}
 
     @pytest.mark.parametrize("protocol", ["tcp", "udp"])
@@ -89,7 +92,7 @@ class TestRunningSwarm:
         finally:
             running["w1"].run(f"rm {path}")
         assert re.search(r"at least 7(19\d|200) s behind", found["clock_skew", "w1"]["what"])
-        assert " w1 --become -a 'timedatectl" in found["certificate_not_yet_valid", "w1"]["remedy"]
+        assert "Synchronize the clock of w1" in found["certificate_not_yet_valid", "w1"]["remedy"]
         assert {subject for dummy, subject in found} == {"w1"}
 
     def test_tasks_that_do_not_run(self, running: Scene) -> None:
@@ -242,6 +245,8 @@ class TestLoneManager:
         assert hazard in found["start_would_lose_data", "m1"]["what"]
         assert re.findall(r"quorate\.swarm\.(\w+)", found["engine_cannot_start", "m1"]["remedy"]) == [playbook_name]
         assert manager.run("systemctl is-active docker.service", check=False).stdout.strip() == "inactive"
+        lone.follow(found["start_would_lose_data", "m1"]["remedy"])
+        assert manager.run("docker info", check=False).returncode != 0
         assert files_of(manager) == before
 
     def test_an_engine_that_was_only_stopped(self, lone: Scene) -> None:
@@ -274,7 +279,7 @@ class TestLoneManager:
         damage.try_to_start(manager)
         finding = lone.findings()["engine_cannot_start", "m1"]
         assert "bind: cannot assign requested address" in finding["what"]
-        assert "quorate.swarm.move_manager -e move_manager_confirmed=true" in finding["remedy"]
+        assert finding["remedy"].startswith(f"Bring the address {gone} back")
         lone.run_advised_playbook(finding["remedy"])
         assert damage.config_names(manager) == {"kept"}
 

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import shlex
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -103,10 +102,7 @@ def scene(lab_factory: LabFactory, playbook: RunPlaybook) -> Iterator[Scene]:
 
 
 def restart_as_advised(scene: Scene, remedy: str) -> None:
-    for command in remedy.partition(": ")[2].split(" && "):
-        *start, host, become, module_flag, module, arguments_flag, arguments = shlex.split(command)
-        assert [*start[:2], become, module_flag, arguments_flag] == ["ansible", "-i", "--become", "-m", "-a"]
-        scene.playbook(scene.lab, [{"hosts": host, "gather_facts": False, "tasks": [{module: arguments}]}])
+    scene.run_advised_playbook(remedy, health_fail_on="never")
 
 
 class TestRunningSwarm:

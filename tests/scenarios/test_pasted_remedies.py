@@ -164,7 +164,7 @@ class TestManagerAndWorker:
         pair.lab.hosts["w1"].kill()
         wait_until(lambda: state_of(manager, "w1") == "down", timeout=60, what="w1 to be down")
         manager.docker("swarm", "ca", "--rotate", "--detach")
-        pair.paste(pair.finding("root_rotation_blocked")["remedy"])
+        pair.paste(pair.finding("root_rotation_blocked")["remedy"], remove_node_confirmed=True)
         wait_until(lambda: not ask(manager, "GET", "/swarm")["RootRotationInProgress"], timeout=60, what="the rotation")
         assert ask(manager, "GET", "/swarm")["TLSInfo"]["TrustRoot"] != before
 

@@ -12,6 +12,7 @@ import typing as t
 from ..address import host_of
 from ..errors import Refused
 from ..host.own_addresses import OwnAddresses
+from ..listing import counted
 from .model import Node, find_nodes
 
 
@@ -196,9 +197,11 @@ def tolerance_reasons(health: QuorumHealth, minimum: int) -> Reasons:
     if health.can_lose < minimum:
         yield Reason(
             "fault_tolerance_too_low",
-            f"the swarm survives the loss of {health.can_lose} more manager(s), not of {minimum} "
+            f"the swarm survives the loss of {counted(health.can_lose, 'more manager')}, not of {minimum} "
             f"({health.reachable} of {health.managers} are reachable)",
-            f"Have {wanted} reachable managers" if health.managers < wanted else "Bring the unreachable managers back",
+            f"Add managers until there are {wanted}"
+            if health.managers < wanted
+            else "Bring the unreachable managers back",
         )
 
 
@@ -224,7 +227,7 @@ def zone_reasons(nodes: t.Collection[Node], label: str) -> Reasons:
         yield Reason(
             "zone_unknown",
             f"{len(unlabelled)} manager(s) have no label {label}: {names_of(unlabelled)}",
-            f"docker node update --label-add {label}=ZONE NODE",
+            f"Label each with its zone: docker node update --label-add {label}=ZONE {unlabelled[0].id}",
         )
     held = managers_by_zone(nodes, label)
     if not held:
@@ -271,8 +274,8 @@ def address_reasons(node: Node, *, host_addresses: OwnAddresses, expected: str |
         yield Reason(
             "address_not_on_host",
             f"{node.name} is known to the managers by {address}, which is not an address of its host",
-            "Behind NAT, set it as the host's swarm_advertise_address. Otherwise give the host that address back, or move the "
-            "manager to its new address",
+            "Bring that address back to the host, for example by starting its VPN. Behind NAT, set it as the host's "
+            "swarm_advertise_address in the inventory. If it is gone for good, move the manager to its new address",
         )
     elif host_addresses.kind_of(address) not in ("permanent", "nat"):
         yield Reason(

@@ -10,10 +10,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_ad
     DataService,
     accept_command,
     node_name,
-    send_back_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_commands import send_back_command
 
 LEFT_DATA = "task_left_data"
 MAY_HAVE_LEFT_DATA = "task_may_have_left_data"

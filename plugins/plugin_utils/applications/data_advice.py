@@ -19,14 +19,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact imp
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_constraints import is_pin
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import without_readable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_commands import send_back_command
 
 BRING_NODES_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"
 _NOW = "$(date -u +%Y-%m-%dT%H:%M:%SZ)"
 _LABEL = re.compile(r"\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*", re.IGNORECASE)
-
-
-def send_back_command(service: str) -> str:
-    return f"{BRING_NODES_BACK} -e {shlex.quote(f'bring_nodes_back_send_back={service}')}"
 
 
 def start_advice(seen: Observation, service_id: str) -> str:
@@ -41,8 +38,8 @@ def start_advice(seen: Observation, service_id: str) -> str:
     if len(data.homes) > 1 and seen.abandoned(service_id):
         return f"restart all its tasks, each on its data: {send_back_command(name)}"
     if len(data.homes) > 1:
-        return f"label it with {JOB}=false, and run quorate.swarm.health for the command that starts it"
-    return f"find the node with its data, and start it there: docker service update --constraint-add node.id==NODE_ID {force}"
+        return f"label it with {JOB}=false. The next health check then prints how to start it"
+    return "find the node with its data, and pin the service to that node"
 
 
 def accept_command(seen: Observation, task: TaskData) -> str:

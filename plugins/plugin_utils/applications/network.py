@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import GOSSIP_PORT
 from ansible_collections.quorate.swarm.plugins.module_utils.results.overlay import AbsentPeer, OverlayNetwork
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_remedies import (
+    IN_FIREWALLS,
     renew_endpoints,
     restart_engine,
 )
@@ -24,7 +24,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import ad_hoc_command
 
 PEER_MISSING = "gossip_peer_missing"
 KEYS_DIFFER = "gossip_keys_differ"
@@ -147,7 +146,7 @@ def _absence(name: str, other: str, tests: t.Sequence[AbsentPeer], restart: str,
     elif closed:
         kind = GOSSIP_BLOCKED
         cause = f"port {GOSSIP_PORT}/tcp of {closed.address} is blocked ({closed.port_error})"
-        remedy = f"Allow {GOSSIP_PORT}/tcp and {GOSSIP_PORT}/udp between the nodes, in both directions"
+        remedy = f"Allow {GOSSIP_PORT}/tcp and {GOSSIP_PORT}/udp between the nodes, {IN_FIREWALLS}"
     else:
         kind = PEER_MISSING
         remedy = restart
@@ -201,8 +200,8 @@ def tcp_problems(seen: Observation) -> t.Iterator[Problem]:
             if other.data_path_address in silent:
                 dead[network.name].append(_OverlayLink(view, other, network, 0))
     remedy = (
-        "The usual cause is the checksum offload of VMware's vmxnet3. Switch it off on these hosts, also for the next boot: "
-        "ethtool -K INTERFACE tx-checksum-ip-generic off. Otherwise look for a firewall that inspects VXLAN"
+        "The usual cause is the checksum offload of VMware's vmxnet3. Switch tx-checksum-ip-generic off with ethtool on "
+        "these hosts, also for the next boot. Otherwise look for a firewall that inspects VXLAN"
     )
     for dummy, links in sorted(dead.items()):
         message = f"pings cross the overlay network, but TCP does not, from {abridged(link.name for link in links)}"
@@ -222,7 +221,7 @@ def _unreachable(seen: Observation, links: t.Sequence[_OverlayLink]) -> Problem:
     if is_open and not links[0].network.encrypted:
         remedy = f"Another network crosses the same port, so {renew_endpoints(seen, suspect)}"
         return _link_problem(UNREACHABLE, links, message, remedy)
-    remedy = "Allow the data path port (4789/udp by default) between the nodes, in both directions"
+    remedy = f"Allow the data path port (4789/udp by default) between the nodes, {IN_FIREWALLS}"
     ends = {end.host: end for link in links for end in (link.source, link.target)}
     plain = sorted(host for host, end in ends.items() if end.data_path_address == end.info.address)
     if len(plain) < len(ends):
@@ -240,7 +239,7 @@ def _unreachable(seen: Observation, links: t.Sequence[_OverlayLink]) -> Problem:
     if unannounced:
         source = unannounced.source
         target = unannounced.target
-        remedy += f". But {source.host} knows no endpoint of {target.host}, so first let that announce them again"
+        remedy += f". But {source.host} knows no endpoint of {target.host}, so try a restart first"
         remedy += f". {restart_engine(seen, target.host)}"
     else:
         remedy += f". If no firewall is in the way, {renew_endpoints(seen, suspect)}"
@@ -256,13 +255,9 @@ def _mtu_too_large(links: t.Sequence[_OverlayLink]) -> Problem:
         f"the overlay network has MTU {network.mtu}, but only packets of up to about {worst.largest} bytes cross it from "
         f"{abridged(link.name for link in links)}: small requests work, and large ones can stall"
     )
-    target = worst.target.data_path_address
-    headers = 48 if ":" in target else 28
-    ping = shlex.join(["ping", "-c", "1", "-M", "do", "-s", str(needed - headers), target])
     remedy = (
         f"Raise the MTU between the hosts to {needed}, or recreate the network with the option "
-        f"com.docker.network.driver.mtu={worst.largest + overhead} (the MTU of the path), which interrupts its services. "
-        f"To test the path: {ad_hoc_command(worst.source.host, ping, become=False)}"
+        f"com.docker.network.driver.mtu={worst.largest + overhead} (the MTU of the path), which interrupts its services"
     )
     return _link_problem(MTU_TOO_LARGE, links, message, remedy)
 
@@ -286,7 +281,7 @@ def _name_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
             names = abridged(sorted({owner.host for owner in unannounced[service]}))
             message = f"neither the service's name nor its published ports lead to its tasks on {names}"
         first = unannounced[service][0] if service in unannounced else owners[min(owners)]
-        remedy = f"Let {first.host} announce its tasks again. {restart_engine(seen, first.host)}"
+        remedy = restart_engine(seen, first.host)
         hosts = tuple(sorted({*askers, *owners}))
         yield Problem(UNRESOLVED, service, message, remedy, "warning", service, hosts, broken=len(pairs))
 
@@ -330,7 +325,7 @@ def _host_problems(seen: Observation, view: View) -> t.Iterator[Problem]:
         )
         remedy = (
             "Install a kernel with the module ip_vs. In a container such as LXC, load it on the container's host. Or "
-            f"use endpoint mode dnsrr and ports in host mode. To test: {ad_hoc_command(view.host, 'modprobe ip_vs')}"
+            "use endpoint mode dnsrr and ports in host mode"
         )
         yield Problem(IPVS_MISSING, view.host, message, remedy, "warning", hosts=(view.host,))
     if view.overlay.firewall_rules is False:

@@ -5,33 +5,21 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import managers_of
+import shlex
+
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import module_command
+
+IN_FIREWALLS = "in both directions: in firewalld, ufw or any other firewall of the hosts, and in security groups"
 
 
 def restart_engine(seen: Observation, host: str) -> str:
-    """Hold the node's tasks, restart its engine, and release them. Each command runs only if the one before succeeded."""
-    info = seen.swarm.infos[host]
-    manager = seen.swarm.host
-    node = info.node_id
-    is_manager = info.state == "manager"
-    if not manager:
-        return f"Recover the quorum, and then run quorate.swarm.health for the commands that restart {host}"
-    cluster = seen.swarm.view.facts.cluster
-    commands = []
-    if is_manager and len(managers_of(seen.nodes)) > 2:  # with fewer, every restart interrupts the quorum
-        commands.append(module_command(manager, "swarm_quorum", f"stopping={node}"))
-    commands.append(module_command(manager, "swarm_hold", f"node={node}"))
-    commands.append(module_command(host, "swarm_engine", "state=restarted"))
-    if is_manager and cluster and cluster.autolock:
-        commands.append("ansible-playbook quorate.swarm.unlock")
-    commands.append(module_command(manager, "swarm_hold", f"node={node} state=absent"))
-    return f"Restart its engine, while tasks with local data wait for it: {' && '.join(commands)}"
+    """Advise how to restart the engine of a host, while its tasks with local data wait for it."""
+    if not seen.swarm.host:
+        return f"Recover the quorum, and then restart the engine of {host}"
+    options = f"-e health_remedy=restart -e health_restart_hosts={shlex.quote(host)}"
+    return f"Restart the engine of {host}: ansible-playbook quorate.swarm.health {options}"
 
 
 def renew_endpoints(seen: Observation, host: str) -> str:
     """The remedy for a link that is dead although the data path port is open. Either end may have the wrong entries."""
-    return (
-        f"the overlay's forwarding entries may be stale, at either end. Begin with {host}. {restart_engine(seen, host)}"
-    )
+    return f"one of the nodes may have stale forwarding entries. {restart_engine(seen, host)}"

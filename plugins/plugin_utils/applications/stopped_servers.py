@@ -29,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_remedies import LIST_TASKS
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,7 +57,7 @@ class StoppedServers:
                 remedy = tasks.job_or_server_advice(self.seen, service.id)
             elif (service.running or 0) < (service.desired or 0):
                 message = f"{service.running or 0} of {service.desired} tasks are running"
-                remedy = f"Run docker service ps --no-trunc {service.name}"
+                remedy = LIST_TASKS.text.format(service=service.name)
             else:
                 continue
             yield Problem(tasks.BELOW_REPLICAS, service.name, message, remedy, severity="warning", service=service.name)

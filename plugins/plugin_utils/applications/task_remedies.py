@@ -28,11 +28,11 @@ MISSING_IMAGE = (
     '|(^|")(unauthorized|denied:|toomanyrequests|(Get|Head) "https?://[^/]+/v2/|received unexpected HTTP status)'
 )
 _LOG_IN = "docker login, then: {update} --with-registry-auth --force {service}"
-_OTHER_PLATFORM = Remedy("Use an image for the platform of the nodes: {update} --image IMAGE {service}")
+_OTHER_PLATFORM = Remedy("Use an image for the platform of the nodes")
 #: For the messages that match MISSING_IMAGE. The first match counts.
 _PULL_REMEDIES = {
     "No such image": Remedy(
-        "The registry may be down; journalctl -u docker --grep 'pulling image' on {nodes} has the cause. "
+        "The registry may be down; the engine's journal on {nodes} has the cause, after 'pulling image'. "
         f"Check the image name. For a private registry, run {_LOG_IN}"
     ),
     "no matching manifest": _OTHER_PLATFORM,
@@ -105,16 +105,14 @@ _REMEDIES = {
         "Add a node for each new replica. Without the limit, replicas on one node would share their volumes",
     ),
     "missing plugin": Remedy(
-        "Install the volume, network or log plugin on a node: docker plugin install PLUGIN",
-        "Install the volume, network or log plugin on the node with its data: docker plugin install PLUGIN",
+        "Install the volume, network or log plugin on a node",
+        "Install the volume, network or log plugin on the node with its data",
     ),
     "unsupported platform": _OTHER_PLATFORM,
     "scheduling constraints": Remedy(
         "Label or activate a node that matches, or run: {update} --constraint-rm {constraint} {service}", _DATA_UNKNOWN
     ),
-    "no suitable node": Remedy(
-        "Bring a node back, or activate one: docker node update --availability active NODE", _DATA_UNKNOWN
-    ),
+    "no suitable node": Remedy("Bring a node back, or set the availability of a drained one to active", _DATA_UNKNOWN),
     "address already in use|port is already allocated": Remedy(
         "Find the program that has the port on {nodes}: ss -lntup"
     ),
@@ -155,7 +153,7 @@ OVERLOOKED = Remedy(
     "A node has room, but Swarm overlooks a task whose service was deployed while it waited. Replace it: "
     "{update} --force {service}"
 )
-LIST_TASKS = Remedy("Run docker service ps --no-trunc {service}")
+LIST_TASKS = Remedy("Read the errors of its tasks: docker service ps --no-trunc {service}")
 #: Without --force, Swarm stops the old task and never schedules the waiting one.
 STOP_FIRST = Remedy(
     "The update order is start-first, so the new task waits for what the old one holds. Change the order, also in the "

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import (
@@ -16,7 +15,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity impo
     runs_to_completion,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import JOB
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_position
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ServiceInfo
@@ -24,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import DataService, start_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_commands import declare_job_command
 
 BELOW_REPLICAS = "service_below_replicas"
 PORT_CLOSED = "published_port_closed"
@@ -85,11 +84,8 @@ def on_probation(seen: Observation) -> list[Task]:
 
 def job_or_server_advice(seen: Observation, service_id: str) -> str:
     """The remedy for a service whose task has exited with status 0, and is not restarted."""
-    quoted = shlex.quote(seen.specs[service_id]["Name"])
-    return (
-        f"If it is a server, {start_advice(seen, service_id)}. "
-        f"If it is a job, say so: docker service update --detach --label-add {JOB}=true {quoted}"
-    )
+    name = seen.specs[service_id]["Name"]
+    return f"If it is a server, {start_advice(seen, service_id)}. If it is a job, say so: {declare_job_command(name)}"
 
 
 def _missing_tasks(seen: Observation, unproven: t.Collection[Task]) -> t.Iterator[Problem]:
@@ -185,8 +181,7 @@ def _closed_ports(seen: Observation) -> t.Iterator[Problem]:
                 PORT_CLOSED,
                 f"{name} {port}",
                 f"the published port is closed on {', '.join(closed)}",
-                "Fix any problem of the overlay networks first. Then read the engine's messages there: "
-                "journalctl -u docker --grep ingress",
+                "Fix any problem of the overlay networks first. Then search the engine's journal there for 'ingress'",
                 severity="warning" if len(closed) < len(listening) else "error",
                 service=name,
                 hosts=tuple(closed),

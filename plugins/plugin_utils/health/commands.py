@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The playbook commands that several findings print."""
+"""The playbook commands that several findings print. None is confirmed, so the user first sees a plan."""
 
 from __future__ import annotations
 
@@ -11,8 +11,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 
+UNLOCK = "ansible-playbook quorate.swarm.unlock"
 
-def removal_advice(seen: Observation, node: Node, lead: str = "If it is gone for good") -> str:
+
+def removal_advice(seen: Observation, node: Node, lead: str = "If it is gone for good, remove it") -> str:
     """Advise how to remove a node that is down.
 
     Swarm has already moved or stopped the tasks of a node that is down, so remove_node would not see their data.
@@ -20,10 +22,8 @@ def removal_advice(seen: Observation, node: Node, lead: str = "If it is gone for
     services = services_with_data_on(seen, node.id)
     if services:
         return f"It has the data of {', '.join(services)}, so do not remove it before that data is moved or restored"
-    options = f"-e remove_node_node={node.id} -e remove_node_confirmed=true"
-    return f"{lead}: ansible-playbook quorate.swarm.remove_node {options}"
+    return f"{lead}: ansible-playbook quorate.swarm.remove_node -e remove_node_node={node.id}"
 
 
 def rejoin_command(host: str) -> str:
-    options = f"-e rejoin_manager_host={shlex.quote(host)} -e rejoin_manager_confirmed=true"
-    return f"ansible-playbook quorate.swarm.rejoin_manager {options}"
+    return f"ansible-playbook quorate.swarm.rejoin_manager -e rejoin_manager_host={shlex.quote(host)}"

@@ -9,13 +9,11 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import Reason
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import ad_hoc_command
 
 #: Most severe first.
 SEVERITIES = ("error", "warning", "info")
 #: Findings that leave the state of a swarm uncertain. They cannot be accepted, and they block repairs.
 UNCERTAIN_STATE = ("views_differ", "two_swarms", "node_id_twice")
-SYNCHRONIZE = "timedatectl set-ntp true"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,4 +34,4 @@ def from_reasons(reasons: t.Iterable[Reason], severity: str, subject: str = "") 
 
 
 def clock_remedy(host: str) -> str:
-    return f"Synchronize the clock: {ad_hoc_command(host, SYNCHRONIZE)}"
+    return f"Synchronize the clock of {host}, for example with chrony or systemd-timesyncd"

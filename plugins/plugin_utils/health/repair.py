@@ -10,13 +10,16 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import UNLOCK
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import UNCERTAIN_STATE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import NodeHealth, SwarmHealth, SwarmSummary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_names import hosts_named
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
@@ -29,6 +32,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 PAST_TENSE = {"restart": "restarted", "reboot": "rebooted", "replace": "replaced"}
 _DEFAULT_TIMEOUT = 180
 _POLL_SECONDS = 5
+_SILENT_MANAGER = (
+    "its host does not answer. To reboot the host with health_reboot_command, add -e health_remedy=reboot. "
+    "To promote a worker in its place, add -e health_remedy=replace"
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,6 +45,8 @@ class RepairStep:
     name: str
     node_id: str
     host: str  #: for delegate_to, which must not be empty: the acting manager if the node is not in the play
+    is_requested: bool  #: a working node that health_restart_hosts names
+    guards_quorum: bool  #: check first that the quorum survives the restart
     holds: bool  #: hold its tasks with local data during the repair
     restarts: bool
     prepares: bool  #: check the engine before a reboot, which a frozen host cannot do
@@ -61,7 +70,10 @@ def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles)
     seen = Observation(play, next(found for found in swarms_of(troubles.infos) if actor in found.infos))
     steps: list[RepairStep] = []
     lines: list[str] = []
-    for member in managers_to_repair(swarm, remedy):
+    broken = managers_to_repair(swarm, remedy)
+    named = hosts_to_restart(play, troubles)
+    requested = [member for member in swarm.members if member.host in named and member not in broken]
+    for member in [*broken, *requested]:
         replacement = ""
         if remedy == "replace":
             replacement = choose_replacement(swarm.nodes, member.node_id, {step.replacement for step in steps})
@@ -76,21 +88,40 @@ def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles)
         if remedy == "replace" and (services := ", ".join(services_with_data_on(seen, member.node_id))):
             if not workloads.policy.allow_empty:
                 lines.append(
-                    f"{member.name} will not be replaced: it has the current data of {services}. Bring it back, restore "
-                    "that data with quorate.swarm.restore_data, or give it up with swarm_allow_empty_volumes=true"
+                    f"{member.name} will not be replaced: it has the current data of {services}. Bring it back, or restore "
+                    "that data with quorate.swarm.restore_data. To give the data up, add -e swarm_allow_empty_volumes=true"
                 )
                 continue
             lines.append(f"{member.name} has the current data of {services}, which will be given up")
+        if member in requested:
+            lines.append(f"The engine of {member.name} will restart, and so will its containers")
         if worker:
             lines.append(
                 f"The engine of {worker.name} will restart before its promotion: it joined through a lost manager"
             )
         for node, action in actions:
             lines += _impact(workloads, node, action).lines()
-            steps.append(_step(play, swarm, workloads, node, action, actor=actor, replacement=replacement))
+            step = _step(play, swarm, workloads, node, action, actor=actor, replacement=replacement)
+            steps.append(_as_requested(step, swarm) if node in requested else step)
         if _is_needed_for_quorum(swarm, member):
             lines.append(f"The swarm will have no quorum while {member.name} restarts")
     return steps, lines
+
+
+def hosts_to_restart(play: Play, troubles: Troubles) -> list[str]:
+    """Return the hosts in health_restart_hosts, which counts only for a restart. Raises Refused for an unknown name."""
+    options = play.options_for(HealthOptions)
+    names = options.restart_hosts if options.remedy == "restart" else []
+    for name in names:
+        if not any(troubles.infos[host].cluster_id for host in hosts_named([name], troubles.infos)):
+            raise Refused(f"restart {name}", "this run has no such host in a swarm", "Correct health_restart_hosts")
+    return hosts_named(names, troubles.infos)
+
+
+def _as_requested(step: RepairStep, swarm: SwarmSummary) -> RepairStep:
+    """Mark the restart of a working node. With fewer than three managers, every restart interrupts the quorum."""
+    has_spare_manager = swarm.quorum is not None and swarm.quorum.managers > 2
+    return dataclasses.replace(step, is_requested=True, guards_quorum=step.awaits_manager and has_spare_manager)
 
 
 def _with_lost_join_address(swarm: SwarmHealth, troubles: Troubles, node_id: str) -> NodeHealth | None:
@@ -137,6 +168,8 @@ def _step(
         name=member.name,
         node_id=member.node_id,
         host=member.host or actor,
+        is_requested=False,
+        guards_quorum=False,
         holds=remedy != "replace" and bool(_impact(workloads, member, remedy).effects),
         restarts=remedy == "restart",
         prepares=remedy == "reboot" and not member.is_silent,
@@ -173,7 +206,7 @@ def reason_to_skip(swarm: SwarmSummary, member: NodeHealth, obstacle: str, remed
         if finding.id == "stale_manager" and member.node_id in finding.object:
             return f"its entry is stale. {finding.remedy}"
     if member.state == "locked":
-        return "it is locked, and a restart does not unlock it: run quorate.swarm.unlock"
+        return f"it is locked, and a restart does not unlock it. Unlock it: {UNLOCK}"
     if remedy == "replace":
         return "" if replacement else "there is no ready worker to promote"
     if not member.host:
@@ -183,7 +216,7 @@ def reason_to_skip(swarm: SwarmSummary, member: NodeHealth, obstacle: str, remed
     if _is_needed_for_quorum(swarm, member) and swarm.quorum and swarm.quorum.managers > 2:
         return "the swarm would lose its quorum: run again when the other managers are reachable"
     if remedy == "restart" and member.is_silent:
-        return "its host does not answer, so its engine cannot be restarted: set health_remedy to reboot or replace"
+        return _SILENT_MANAGER if member.is_manager else "its host does not answer"
     return ""
 
 

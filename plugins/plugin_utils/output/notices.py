@@ -31,7 +31,8 @@ def merged_lines(notices: t.Iterable[Notice]) -> list[str]:
     """One line for each group of notices that differ only in their subject, in the order of their first."""
     groups: dict[tuple[str, ...], list[Notice]] = {}
     for notice in notices:
-        around_subject = re.split(rf"(?<![\w-]){re.escape(notice.subject)}(?![\w-])", notice.remedy)
+        subject = rf"(?<![\w-]){re.escape(notice.subject)}(?![\w-])"
+        around_subject = re.split(subject, notice.remedy) if notice.subject else [notice.remedy]
         groups.setdefault((notice.severity.name, notice.kind, notice.message, *around_subject), []).append(notice)
     return [_line(group) for group in groups.values()]
 
@@ -41,8 +42,13 @@ def _line(group: list[Notice]) -> str:
     remedy = first.remedy
     if any(notice.remedy != remedy for notice in group):
         remedy = f"For {first.subject}, and likewise for the others: {remedy}"
-    subjects = ", ".join(notice.subject for notice in group)
-    return with_severity(f"{first.severity.name} {first.kind} ({subjects}): {first.message}. {remedy}", first.severity)
+    named = heading(first.kind, ", ".join(notice.subject for notice in group if notice.subject))
+    return with_severity(f"{first.severity.name} {named}: {first.message}. {remedy}", first.severity)
+
+
+def heading(kind: str, subject: str) -> str:
+    """Return the code of a finding with its subject. One about the whole swarm has none."""
+    return f"{kind} ({subject})" if subject else kind
 
 
 def with_staying_tasks_counted(lines: t.Sequence[str]) -> list[str]:

@@ -45,13 +45,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     hosts_in,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling import unsettled_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.verdict import verdict_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.volume_lines import volume_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile, readiness_metrics
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, heading, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import IN_NO_SWARM, blank_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
     Severity,
+    detail,
     prefixed,
     with_brief,
     with_severity,
@@ -107,7 +109,7 @@ class RemedyPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class RecheckPlan(Plan):
-    pending: list[str]  #: node IDs of the planned managers that are still unreachable
+    pending: list[str]  #: node IDs of the planned nodes that still need their repair
 
 
 @PLANNER.phase(required=["__health_info"])
@@ -332,8 +334,15 @@ def report(play: Play) -> HealthResult:
     failures = [*located.left_out, *_failures(play, result), *_broken_by_remedy(play)]
     swarms = [SwarmHealthStats.of(swarm) for swarm in result.swarms]
     stats = HealthStats(swarms, result.worst, result.others, result.unsettled, lines, failures)
-    verdict = [swarm.summary for swarm in result.swarms]
+    verdict = verdict_of(result, _repair_steps(play))
     return dataclasses.replace(result, lines=lines, failures=failures, stats=stats, verdict=verdict)
+
+
+def _repair_steps(play: Play) -> list[RepairStep]:
+    if play.options_for(HealthOptions).remedy == "none":  # any results are those of an earlier run in this play
+        return []
+    repairs = play.outcome("remedy", RemedyPlan).value or RemedyPlan()
+    return [step for steps in repairs.steps.values() for step in steps]
 
 
 def _fatal(play: Play, hosts: t.Iterable[str]) -> t.Container[str]:
@@ -358,10 +367,29 @@ def _report_lines(play: Play, result: HealthResult) -> list[str]:
         if swarm.readiness:
             answer = headline(swarm.readiness, now)
             lines += [*service_lines(swarm.readiness, now), with_brief(f"  {answer}", answer)]
-        lines += [with_brief(prefixed("  ", line), line + where) for line in _finding_lines(swarm.findings, fatal)]
+        findings = _as_printed(swarm)
+        dormant = [finding for finding in findings if _is_dormant(finding, result.others)]
+        current = [finding for finding in findings if finding not in dormant]
+        lines += [with_brief(prefixed("  ", line), line + where) for line in _finding_lines(current, fatal)]
+        lines += [detail(prefixed("  ", line)) for line in _finding_lines(dormant, fatal)]
     lines += [with_severity(f"ERROR {error}", Severity.ERROR) for error in _inventory_errors(result)]
     lines += [_stray_line(other, result.swarms, managers) for other in result.others if not other.problem]
     return lines
+
+
+def _as_printed(swarm: SwarmHealth) -> list[Finding]:
+    """Return the findings without IDs as their objects. Only a node that shares its host name keeps its ID."""
+    hostnames = collections.Counter(node.hostname for node in swarm.nodes)
+    names = {node.name: node.hostname for node in swarm.nodes if node.hostname and hostnames[node.hostname] == 1}
+    names[swarm.cluster_id] = ""
+    return [
+        dataclasses.replace(finding, object=names.get(finding.object, finding.object)) for finding in swarm.findings
+    ]
+
+
+def _is_dormant(finding: Finding, others: t.Iterable[StrayHost]) -> bool:
+    """Whether a finding is the defect that needs a host outside the swarm, and there is no such host."""
+    return finding.id == "left_but_locked" and all(other.state != "inactive" for other in others)
 
 
 def _stray_line(other: StrayHost, swarms: t.Sequence[SwarmHealth], managers: t.Container[str]) -> str:
@@ -413,7 +441,7 @@ def _failures(play: Play, result: HealthResult) -> list[str]:
         fatal = _fatal(play, hosts_in(swarm))
         failures += [
             f"swarm {swarm.cluster_id}: {_describe(finding)}"
-            for finding in swarm.findings
+            for finding in _as_printed(swarm)
             if _fails_run(finding, fatal)
         ]
     others = [other for other in result.others if "error" in _fatal(play, [other.host])]
@@ -423,7 +451,7 @@ def _failures(play: Play, result: HealthResult) -> list[str]:
 
 
 def _describe(finding: Finding) -> str:
-    return f"{finding.id} ({finding.object}): {finding.what}. {finding.remedy}."
+    return f"{heading(finding.id, finding.object)}: {finding.what}. {finding.remedy}."
 
 
 def _inventory_errors(result: HealthResult) -> list[str]:
@@ -454,13 +482,15 @@ def remedy(play: Play) -> RemedyPlan:
             play.adopt_settings(hosts, must_agree=bool(steps))
             if steps and play.lacks_confirmation(hosts):
                 raise Refused(
-                    "repair its managers", "that is not confirmed for this swarm", "Set health_confirmed to true"
+                    "repair its managers",
+                    "that is not confirmed for this swarm",
+                    "To see its plan, limit a run to its hosts",
                 )
         except Refused as error:
             repairs.left_out.append(f"swarm {swarm.cluster_id}: {error}")
             continue
         repairs.lines += lines
-        if repaired := [step.name for step in steps if step.replaces or step.awaits_manager]:
+        if repaired := [step.name for step in steps if step.replaces or step.awaits_manager or step.is_requested]:
             names.setdefault(wanted, []).extend(repaired)
         if steps and not play.check:
             repairs.steps[swarm.host] = steps
@@ -475,7 +505,7 @@ def delegated_recheck(play: Play) -> RecheckPlan:
     managers = play.host_infos("now")[actor].facts.managers or []
     reachable = {manager.id for manager in managers if manager.reachability == "reachable"}
     steps = play.required("remedy", RemedyPlan).steps[actor]
-    return RecheckPlan(pending=[step.node_id for step in steps if step.node_id not in reachable])
+    return RecheckPlan(pending=[step.node_id for step in steps if step.is_requested or step.node_id not in reachable])
 
 
 def expected_applications(play: Play) -> Expected:

@@ -47,6 +47,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.status_page i
     problem_cell,
     section,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.report import ReportOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
@@ -113,10 +114,23 @@ def plan(play: Play) -> ReportPlan:
     for host, directory in list({**swarms, **others}) or [_place(play, play.hosts)]:
         page = _page(play, swarms[host, directory], others[host, directory])
         decided.pages.append(PlacedPage(host, directory, page))
-        decided.lines.append(f"{page.verdict}. Will write {directory}/quorate-swarm.html on {host}")
+        line = f"{page.verdict}. Will write {directory}/quorate-swarm.html on {host}"
+        decided.lines.append(line if play.check else detail(line))
     files = [f"{placed.directory}/quorate-swarm.{kind}" for placed in decided.pages for kind in ("html", "md")]
     decided.stats = ReportStats(good=result.worst != "error", host=decided.pages[0].host, files=files)
     return decided
+
+
+@PLANNER.phase(required=["__report_plan"])
+def written(play: Play) -> Plan:
+    """Say where the pages are."""
+    if play.check:
+        return Plan()
+    verdict = []
+    for placed in play.required("plan", ReportPlan).pages:
+        host = "the controller" if placed.host == "localhost" else placed.host
+        verdict.append(f"The report was written on {host}: {placed.directory}/quorate-swarm.html and quorate-swarm.md")
+    return Plan(verdict=verdict)
 
 
 def _place(play: Play, hosts: t.Sequence[str]) -> tuple[str, str]:
@@ -255,7 +269,7 @@ def _readiness(readiness: Readiness, now: float) -> Section:
         gaps = [f"{gap.problem}. {'Accepted' if gap.is_accepted else gap.remedy}." for gap in service.gaps]
         rows.append([service.name, outcome, age, tested, ", ".join(service.dependencies), " ".join(gaps)])
     return section(
-        "If all hosts were lost now", ("service", "outcome", "age of data", "last test", "depends on", "gaps"), rows
+        "If all hosts were lost now", ("service", "outcome", "age of data", "last test", "depends on", "problems"), rows
     )
 
 
@@ -323,7 +337,7 @@ def _places(repositories: t.Sequence[RepositoryOverview]) -> Section:
         if damaged := [point.id for point in repository.points if point.state == "damaged"]:
             problems.append(f"Damaged: {abridged(damaged)}.")
         rows.append([repository.name, str(len(repository.points)), newest, problem_cell(" ".join(problems))])
-    notes = ["No second copy is listed; see swarm_data_copies."] if len(rows) == 1 else []
+    notes = ["There is no secondary repository; see swarm_data_copies."] if len(rows) == 1 else []
     return section("Repository and copies", ("place", "recovery points", "newest", "problem"), rows, notes=notes)
 
 

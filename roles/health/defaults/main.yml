@@ -14,5 +14,6 @@ health_fail_on: error
 health_settle_timeout: 60
 health_ask_timeout: 60
 health_remedy: none
+health_restart_hosts: []
 health_confirmed: false
 health_reboot_command: ""

@@ -131,6 +131,13 @@ argument_specs:
         type: str
         choices: [none, restart, reboot, replace]
         default: none
+      health_restart_hosts:
+        description:
+          - Further hosts whose engines O(health_remedy=restart) restarts, one at a time.
+          - The findings about overlay networks print this option. Tasks with local data wait for their node.
+        type: list
+        elements: str
+        default: []
       health_confirmed:
         description: Confirm O(health_remedy). Without confirmation the run prints the plan and fails.
         type: bool

@@ -15,6 +15,11 @@
 - name: "Repair or replace {{ __health_lost.name }}"
   when: __health_lost.node_id in __health_recheck.pending
   block:
+    - name: Check that the quorum survives the restart
+      quorate.swarm.swarm_quorum:
+        stopping: "{{ __health_lost.node_id }}"
+      when: __health_lost.guards_quorum
+
     - name: Hold tasks with local data on the node
       quorate.swarm.swarm_hold:
         node: "{{ __health_lost.node_id }}"
@@ -24,7 +29,8 @@
     - name: Restart the engine
       quorate.swarm.swarm_engine:
         state: restarted
-        dead_man_timeout: 0 # the manager is already out of service, and a host without systemd has no timer
+        # An unreachable manager is already out of service, and a host without systemd has no timer.
+        dead_man_timeout: "{{ omit if __health_lost.is_requested else 0 }}"
       delegate_to: "{{ __health_lost.host }}"
       when: __health_lost.restarts
 
@@ -96,7 +102,7 @@
       delay: "{{ __health_lost.delay }}"
       when: __health_lost.awaits_manager
 
-- name: "Make the node ready and start the standalone containers on {{ __health_lost.name }}"
+- name: "Wait for the node, and start the standalone containers on {{ __health_lost.name }}"
   quorate.swarm.swarm_engine:
     state: ready
   delegate_to: "{{ __health_lost.host }}"

@@ -51,3 +51,9 @@
          and hostvars[__report_placed.host].ansible_become | default(true) | bool }}
   diff: false
   run_once: true
+
+- name: Say where the report is
+  quorate.swarm.swarm_plan:
+    operation: report
+    phase: written
+  run_once: true

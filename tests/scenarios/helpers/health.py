@@ -23,6 +23,8 @@ DEFECT = "cve_2026_115539"
 ACCEPTED = {"swarm_accepted_findings": [DEFECT]}
 #: What the small labs have anyway, on any engine.
 USUAL = re.compile(r"single_manager|even_managers|fault_tolerance_too_low|ipvs_missing|cve_.*")
+#: The playbooks in remedies that need no confirmation.
+UNCONFIRMED = ("bring_nodes_back", "unlock")
 Findings = dict[tuple[str, str], dict[str, Any]]
 
 
@@ -50,7 +52,7 @@ class Scene:
         try:
             yield
         finally:
-            for host in self.lab.hosts.values():  # a remedy adds rules on several
+            for host in self.lab.hosts.values():
                 host.run("iptables -F INPUT; iptables -F OUTPUT")
 
     def follow(self, remedy: str) -> None:
@@ -58,8 +60,10 @@ class Scene:
         self.playbook(self.lab, ad_hoc_plays(remedy))
 
     def run_advised_playbook(self, remedy: str, **variables: Any) -> None:
+        """Run the only playbook that a remedy names, and confirm its plan if it has one."""
         ((name, options),) = re.findall(r"quorate\.swarm\.(\w+)((?: -e \S+)*)", remedy)
-        self.playbook(self.lab, name, variables, options.split())
+        confirmation = {} if name in UNCONFIRMED else {f"{name}_confirmed": True}
+        self.playbook(self.lab, name, {**confirmation, **variables}, options.split())
 
     def stop(self, name: str) -> None:
         self[name].run("systemctl stop docker.socket docker.service")

@@ -36,9 +36,9 @@ _ROLE_CHANGE = 30.0
 #: The first engine with the feature swarm-nftables, and the first that may accept nftables in a swarm without it.
 _NFTABLES_FEATURE = (29, 6)
 _NFTABLES_UNKNOWN = (29, 10)
-_REPAIR = "Run quorate.swarm.repair, which first shows what it would change"
+_REPAIR = "To print the plan of a repair: ansible-playbook quorate.swarm.repair"
 _REPAIR_MANAGER = f"Do not start or restart this engine. {_REPAIR}"
-_SET_CLOCK = "Set the clock of this host: timedatectl set-ntp true"
+_SET_CLOCK = "Synchronize the clock of this host"
 
 
 def start_problems(host: Host, *, kinds: t.Collection[str] = KINDS) -> list[StartProblem]:
@@ -75,7 +75,7 @@ def require_harmless_start(host: Host) -> None:
         return
     if has_store and not (directory / NODE_CERTIFICATE).exists():
         cause = f"{directory / NODE_CERTIFICATE} is missing, so the engine would delete the raft store"
-        raise Refused("start the engine", cause, "Run: ansible-playbook quorate.swarm.repair")
+        raise Refused("start the engine", cause, _REPAIR)
 
 
 def _configuration_problems(host: Host) -> t.Iterator[StartProblem]:
@@ -154,12 +154,13 @@ def _address_remedy(facts: StateFacts, listen_address: str) -> str:
 
     A move changes it along with the raft address, but a separate listen address needs a new value.
     """
-    move = "ansible-playbook quorate.swarm.move_manager -e move_manager_confirmed=true"
-    if len(facts.known_managers) != 1:
-        return f"Add {listen_address} to this host again, or run quorate.swarm.move_manager"
-    if listen_address == host_of(facts.address or ""):
-        return f"Run {move}"
-    return f"Add {listen_address} to this host again. Or, to listen on all addresses, run {move} -e swarm_listen_address=0.0.0.0"
+    move = "ansible-playbook quorate.swarm.move_manager"
+    if len(facts.known_managers) == 1 and listen_address != host_of(facts.address or ""):
+        move += " -e swarm_listen_address=0.0.0.0"
+    return (
+        f"Bring the address {listen_address} back to this host, for example by starting its VPN. "
+        f"If it is gone for good, print the plan that changes it: {move}"
+    )
 
 
 def _has_state(host: Host) -> bool:

@@ -14,17 +14,20 @@ from __future__ import annotations
 import collections
 import dataclasses
 import functools
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import JOB, is_declared_job
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import is_declared_job
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Claims, Status
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import OVERRIDES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_commands import (
+    declare_job_command,
+    send_back_command,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.silent_nodes import SilentNodes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     KnownData,
@@ -85,25 +88,33 @@ class MissingData:
     lineage: str = ""  #: empty if no point has that data
     slots: tuple[int, ...] = ()
     home: str = ""  #: the ID of the node with the data, if a task has left it
+    removed_host: str = ""  #: the host that has the data, if the swarm has removed its node
 
     @property
     def key(self) -> str:
         return f"{self.service.name}:{self.mount['Source']}"
 
+    @property
+    def rejoin_advice(self) -> str:
+        """The remedy for data on a removed node."""
+        return f"Join {self.removed_host} again, and return the service to its data: {send_back_command(self.service.name)}"
+
     def __str__(self) -> str:
         name = f"service/{self.service.name}"
-        if self.home:
-            remedy = "Send it back with quorate.swarm.bring_nodes_back"
+        if self.removed_host:
+            remedy = self.rejoin_advice
+        elif self.home:
+            remedy = f"Send it back: {send_back_command(self.service.name)}"
         elif self.lineage.startswith(NETWORK_LINEAGE):
             remedy = "Mount that network storage again"
         elif self.lineage:
-            remedy = f"Restore it with ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
+            remedy = f"Restore it: ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
         else:
             remedy = "Start it on its data"
         advice = _job_advice(self.service)
         if self.home and self.data.kind != "volume":
             advice = f". If it only reads files that all hosts have, mount them read-only{advice}"
-        return f"{self.what}. {remedy}, or give up all missing data of the service with -e backup_data_give_up={name}{advice}."
+        return f"{self.what}. {remedy}. To give up all missing data of the service instead, add -e backup_data_give_up={name}{advice}."
 
 
 class LedgerComparison:
@@ -243,6 +254,7 @@ class LedgerComparison:
         is_network = known.lineage.startswith(NETWORK_LINEAGE)
         if is_network and any(item.remote and item.data == known.data for item in self._swarm.items):
             return  # the user has given it another server or export
+        removed_host = "" if is_network else self._removed_host(known)
         for claim in self._binding(known, known.claims) or self._binding(known, self._stopped_writers(known)):
             service = self._swarm.services.get(claim.service)
             mounts = [mount for mount in service.mounts if mount["Source"] == claim.template] if service else []
@@ -250,7 +262,20 @@ class LedgerComparison:
                 continue
             if not service.facts.replicas or any(replica.slot in claim.slots for replica in service.facts.replicas):
                 what = f"Service {service.name} has lost its {known.data}, which was on {known.hostname}"
-                yield MissingData(service, mounts[0], known.data, what, known.lineage, tuple(claim.slots))
+                if removed_host:
+                    what = f"The {known.data} of service {service.name} is on {removed_host}, whose node was removed"
+                slots = tuple(claim.slots)
+                yield MissingData(service, mounts[0], known.data, what, known.lineage, slots, removed_host=removed_host)
+
+    def _removed_host(self, known: KnownData) -> str:
+        """Return the host that still is the removed node of some data, unless it has reported that the volume is gone."""
+        for host, info in self._swarm.swarm.infos.items():
+            if info.node_id != known.node_id or known.node_id in self._swarm.nodes:
+                continue
+            held = info.facts.data
+            if held is None or known.kind != "volume" or any(volume.name == known.source for volume in held.volumes):
+                return host
+        return ""
 
     def _stopped_writers(self, known: KnownData) -> list[Use]:
         """The mounts of services that no backup has seen running, if no node has other data of that name for them."""
@@ -471,16 +496,17 @@ class LedgerComparison:
 
 def _suspicion(gap: MissingData) -> str:
     """The warning about a task that may have left its data."""
-    give_up = f"-e backup_data_give_up=service/{gap.service.name}"
-    return f"{gap.what}. If the task has the right data, add {give_up} once{_job_advice(gap.service)}"
+    name = f"service/{gap.service.name}"
+    return (
+        f"{gap.what}. If the task has the right data, add -e backup_data_give_up={name} once{_job_advice(gap.service)}"
+    )
 
 
 def _job_advice(service: Service) -> str:
     """A further sentence for a service that behaves like a job without being declared one; otherwise empty."""
     if not service.facts.runs_to_completion or is_declared_job(service.spec):
         return ""
-    command = f"docker service update --detach --label-add {JOB}=true {shlex.quote(service.name)}"
-    return f". If it is a job that may run on any node, say so: {command}"
+    return f". If it is a job that may run on any node, say so: {declare_job_command(service.name)}"
 
 
 def _is_named(gap: MissingData, selectors: t.Iterable[Selector]) -> bool:

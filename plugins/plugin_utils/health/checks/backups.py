@@ -16,6 +16,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import newest_of
 
+_BACK_UP = "ansible-playbook quorate.swarm.backup"
+
 
 def check_replaced_swarm(context: Context) -> Findings:
     """Detect that a host's swarm was replaced by a new swarm.
@@ -58,14 +60,14 @@ def check_archives(context: Context) -> Findings:
     future = future_archives(context.archives, now)
     if future:
         what = f"{len(future)} archive(s), such as {future[0].path}, are dated in the future: a clock was ahead"
-        remedy = "Correct the clocks, run quorate.swarm.backup, and delete these archives: retention will not"
+        remedy = "Correct the clocks, and make a new backup. Then delete these archives, because retention will not"
         yield Finding("backup_from_future", "warning", what, remedy=remedy)
     if newest:
         yield from check_age(created_at(newest), newest.path, "backup", limit=limit, now=now)
     elif not future:
         invalid = sum(not archive.good for archive in context.archives)
         what = "the swarm has no valid archive" + (f" ({invalid} invalid)" if invalid else "")
-        yield Finding("backup_missing", "error", what, remedy="Run quorate.swarm.backup")
+        yield Finding("backup_missing", "error", what, remedy=f"Back it up: {_BACK_UP}")
 
 
 def check_age(created: str, place: str, playbook: str, *, limit: float, now: float) -> Findings:
@@ -73,5 +75,5 @@ def check_age(created: str, place: str, playbook: str, *, limit: float, now: flo
     age = (now - moment(created)) / 3600
     if limit and age > limit:
         what = f"the newest valid archive is {age:.1f} hours old ({place}); the limit is {limit:g} hours"
-        remedy = f"Run quorate.swarm.{playbook}, and find out why it has not run since"
+        remedy = f"Find out why no backup has run since, and make one: ansible-playbook quorate.swarm.{playbook}"
         yield Finding("backup_old", "warning", what, remedy=remedy)

@@ -9,8 +9,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_s
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import EXTEND_ROOT_CA
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import EXTEND_ROOT_CA, REPAIR
 
+_RENEW_TRUST = "ansible-playbook quorate.swarm.renew_trust"
 _DAY = 86400
 _DEFAULT_LIFETIME = 90 * _DAY
 #: A node renews its certificate after 50 to 80 % of its lifetime (swarmkit ca/renewer.go), so the renewal is overdue
@@ -32,7 +33,7 @@ def check_node_certificates(context: Context) -> Findings:
         what = f"the node certificate was not renewed and {_expiry(state.certificate_expires, left)}"
         if has_expired(state.certificate_expires, context.play.now):
             cause = context.troubles.to_fix(host)
-            renewal = cause.remedy if cause else "Run quorate.swarm.repair, which issues a new one"
+            renewal = cause.remedy if cause else f"Issue a new one: {REPAIR}"
             yield Finding("certificate_expired", "error", what, host, remedy=renewal)
         elif left < minimum:
             yield Finding("certificate_expires", "warning", what, host, remedy=remedy)
@@ -44,7 +45,7 @@ def check_root_ca_expiry(context: Context) -> Findings:
         return
     left = moment(expires) - context.play.now
     what = f"the root CA {_expiry(expires, left)}"
-    remedy = "Renew it while all nodes are up: quorate.swarm.renew_trust"
+    remedy = f"Renew it while all nodes are up: {_RENEW_TRUST}"
     if has_expired(expires, context.play.now):
         yield Finding("root_ca_expired", "error", what, remedy=EXTEND_ROOT_CA)
     elif left < context.options.root_ca_days * _DAY:
@@ -77,7 +78,7 @@ def check_root_ca_age(context: Context) -> Findings:
     limit = context.options.trust_days
     if 0 < limit < age:
         what = f"the root CA is {age:.1f} days old, and the join tokens may be as old; the limit is {limit:g} days"
-        remedy = "Renew them while all nodes are up: quorate.swarm.renew_trust"
+        remedy = f"Renew them while all nodes are up: {_RENEW_TRUST}"
         yield Finding("root_ca_old", "warning", what, remedy=remedy)
 
 

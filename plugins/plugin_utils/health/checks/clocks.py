@@ -10,7 +10,6 @@ import dataclasses
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import (
-    SYNCHRONIZE,
     Finding,
     Findings,
     clock_remedy,
@@ -46,7 +45,7 @@ def check_skew(context: Context) -> Findings:
         what = f"its clock is at least {abs(skew):.0f} s {direction} that of {reference.host or 'the controller'}"
         if not clock.host:
             what += ": the ages of backups and certificates in this report are wrong by that much"
-            yield Finding("clock_skew", "warning", what, "controller", remedy=f"Run on the controller: {SYNCHRONIZE}")
+            yield Finding("clock_skew", "warning", what, "controller", remedy=clock_remedy("the controller"))
         elif abs(skew) < _BACKDATING:
             yield Finding("clock_skew", "warning", what, clock.host, remedy=clock_remedy(clock.host))
         else:

@@ -37,7 +37,7 @@ def check_clones(seen: Observation) -> Findings:
         what = f"another host seems to use its node ID, and to run its tasks on a copy of their data: {evidence}"
         remedy = (
             "Stop docker.socket and docker.service on the copy, and move its state directory away. Do not remove the node. "
-            f"Repeat this to see both addresses in turn: docker node inspect --pretty {node.id}"
+            "The managers list it with the addresses of both hosts in turn"
         )
         yield Finding("node_cloned", "warning", what, host, remedy=remedy)
 

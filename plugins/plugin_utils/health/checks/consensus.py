@@ -8,6 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import cut_off_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.clones import copy_remedy
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import UNLOCK
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import (
@@ -19,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.settling impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.votes import observed_quorum, stale_members
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import identity_reasons
+from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import RECOVER_QUORUM
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import module_command
 
 
@@ -53,7 +55,7 @@ def _quorum_remedy(context: Context, managers: HostInfos) -> str:
     broken = {host: finding for host, finding in findings.items() if finding}
     intact = {host: info for host, info in managers.items() if host not in broken and not info.is_silent}
     if not broken and not intact:
-        return "Bring the managers back. If all are lost, run quorate.swarm.restore; see the runbook restore"
+        return "Bring the managers back. If all are lost, restore a backup with quorate.swarm.restore"
     is_cut = not cut_off_hosts(context).isdisjoint(managers)
     steps = [f"fix {finding.id} on {host}" for host, finding in broken.items()]
     if is_cut:
@@ -63,15 +65,12 @@ def _quorum_remedy(context: Context, managers: HostInfos) -> str:
         steps.append(f"start the engines: {module_command(stopped, 'swarm_engine', 'state=started')}")
     sealed = [info.state for info in intact.values() if info.state == "locked" or info.state_directory.key == "sealed"]
     if {"locked", "daemon_down"}.intersection(sealed):
-        steps.append("unlock the locked managers with quorate.swarm.unlock")
-    remedy = ", then ".join(steps) or "bring the other managers back"
+        steps.append(f"unlock the locked managers: {UNLOCK}")
+    remedy = ". Then ".join(steps) or "bring the other managers back"
     remedy = remedy[0].upper() + remedy[1:]
     if broken or is_cut or all(len(info.state_directory.managers) == 1 for info in intact.values()):
         return remedy
-    return (
-        f"{remedy}. If too few are left, run quorate.swarm.recover_quorum, which only prints its plan at first; "
-        "see the runbook quorum_lost"
-    )
+    return f"{remedy}. If too few are left, print the plan of a recovery: {RECOVER_QUORUM}"
 
 
 def check_fault_tolerance(context: Context) -> Findings:
@@ -94,7 +93,7 @@ def check_fault_tolerance(context: Context) -> Findings:
         elif health.can_lose < health.reachable - health.majority:
             remedy = "A reachable manager may be unable to vote. Fix the other findings about managers and their ports"
         elif health.reachable == health.managers:
-            remedy += f", or accept the risk with health_fault_tolerance={health.can_lose}"
+            remedy += f". To accept the risk, add -e health_fault_tolerance={health.can_lose}"
         yield Finding(reason.code, "error", reason.message, remedy=remedy)
 
 

@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, VolumeHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
 
-_BACK_UP = "Run quorate.swarm.backup_data"
+_BACK_UP = "ansible-playbook quorate.swarm.backup_data"
 
 
 def check_repository(data: DataHealth) -> Findings:
@@ -32,13 +32,14 @@ def check_repository(data: DataHealth) -> Findings:
         yield Finding("data_repository_unreadable", "error", problem.rstrip("."), remedy=remedy)
     if data.newest_failures:
         what = f"the newest recovery point, {data.newest_point}, is incomplete: {abridged(data.newest_failures, separator=' ')}"
-        yield Finding("recovery_point_incomplete", "warning", what.rstrip("."), remedy=f"Correct that. {_BACK_UP}")
+        remedy = f"Correct that, and back up again: {_BACK_UP}"
+        yield Finding("recovery_point_incomplete", "warning", what.rstrip("."), remedy=remedy)
 
 
 def check_readiness(readiness: Readiness, *, is_required: bool) -> Findings:
     if readiness.problem and is_required:
         what = f"it is not known which services would return: {readiness.problem.rstrip('.')}"
-        yield Finding(RECOVERY_GAP, "error", what, remedy=_BACK_UP)
+        yield Finding(RECOVERY_GAP, "error", what, remedy=f"Back up the data: {_BACK_UP}")
     for service in readiness.services:
         for gap in service.alarms:
             what = f"after the loss of all hosts, the service {service.effect_of(gap)}: {gap.problem}"
@@ -56,13 +57,15 @@ def check_backups(data: DataHealth, accepted: AcceptedFindings, hours: float, no
     selected = [volume for volume in data.volumes if not (volume.skipped or volume.is_optional or data.problem)]
     missing = [volume for volume in _unaccepted("data_backup_missing", selected, accepted) if not volume.backup]
     if missing:
-        yield Finding("data_backup_missing", "warning", f"there is no backup of {_names(missing)}", remedy=_BACK_UP)
+        what = f"there is no backup of {_names(missing)}"
+        yield Finding("data_backup_missing", "warning", what, remedy=f"Back up the data: {_BACK_UP}")
     watched = _unaccepted("data_backup_old", selected, accepted)
     ages = [((now - moment(volume.backup.time)) / 3600, volume) for volume in watched if volume.backup]
     old = [f"{volume} ({age:.1f} hours)" for age, volume in ages if hours and age > hours]
     if old:
         what = f"the last backup is older than {hours:g} hours for {abridged(old)}"
-        yield Finding("data_backup_old", "warning", what, remedy=f"{_BACK_UP}, and find out why it has not run since")
+        remedy = f"Find out why no backup has run since, and make one: {_BACK_UP}"
+        yield Finding("data_backup_old", "warning", what, remedy=remedy)
 
 
 def check_verifications(data: DataHealth, accepted: AcceptedFindings, manager: str) -> Findings:
@@ -133,7 +136,7 @@ def check_selection(data: DataHealth, accepted: AcceptedFindings, unprotected: t
             by_service[name].append(str(item))
     for name, items in sorted(by_service.items()):
         what = f"the service can write to data that is not backed up: {abridged(items)}"
-        remedy = "Set swarm_data_bind_mounts=true, or list the path in swarm_data_select or swarm_disposable_volumes"
+        remedy = "In the inventory, set swarm_data_bind_mounts to true, or list the path in swarm_data_select or swarm_disposable_volumes"
         yield Finding("bind_mount_not_selected", "warning", what, name, remedy=remedy)
     named = {(item.node.id, item.data.source) for item in unprotected}
     volumes = _unaccepted("data_not_selected", data.volumes, accepted)
@@ -153,14 +156,17 @@ def check_lost(lost: t.Iterable[MissingData]) -> Findings:
     """
     by_service = collections.defaultdict(list)
     for gap in lost:
-        by_service[gap.service.name].append(gap.what)
-    for name, sentences in sorted(by_service.items()):
+        by_service[gap.service.name].append(gap)
+    for name, gaps in sorted(by_service.items()):
         selector = shlex.quote(f"service/{name}")
         remedy = (
             f"Restore it: ansible-playbook quorate.swarm.restore_data -e restore_data={selector}. "
             f"Or give up all missing data of the service: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
         )
-        yield Finding("data_lost", "error", abridged(dict.fromkeys(sentences), separator=". "), name, remedy=remedy)
+        if removed := [gap for gap in gaps if gap.removed_host]:
+            remedy = removed[0].rejoin_advice
+        what = abridged(dict.fromkeys(gap.what for gap in gaps), separator=". ")
+        yield Finding("data_lost", "error", what, name, remedy=remedy)
 
 
 def _names(volumes: t.Iterable[VolumeHealth]) -> str:

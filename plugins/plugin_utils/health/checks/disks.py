@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 #: With less free space, the raft log cannot allocate its next 64 MB segments.
 CRITICAL_FREE_SPACE = 256 << 20
 _FEW_INODES = 1000
+_DEFAULT_TASK_HISTORY = 5
 
 
 def check_full_disks(context: Context) -> Findings:
@@ -40,9 +41,17 @@ def check_state_directories(context: Context) -> Findings:
             yield Finding("disk_space", "warning", what, host, remedy=remedy)
         if state.free_inodes is not None and state.free_inodes < _FEW_INODES:
             what = f"the file system of {state.path} has {state.free_inodes} free inodes, and no container starts without any"
-            remedy = f"Find the directory with many small files: du --inodes -x / | sort -n | tail. {FREE_SPACE_SAFELY}"
+            remedy = f"Find the directory with many small files, and clean it up. {FREE_SPACE_SAFELY}"
             yield Finding("inodes_exhausted", "error", what, host, remedy=remedy)
         if state.snapshot_size and state.snapshot_size > options.snapshot_size:
             what = f"the raft snapshot is {mebibytes_text(state.snapshot_size)}; the limit is {mebibytes_text(options.snapshot_size)}"
-            remedy = "Remove unused objects, and shorten the task history: docker swarm update --task-history-limit"
-            yield Finding("snapshot_large", "warning", what, host, remedy=remedy)
+            yield Finding("snapshot_large", "warning", what, host, remedy=_snapshot_remedy(context))
+
+
+def _snapshot_remedy(context: Context) -> str:
+    """Advise no shorter history than Docker's default, because the history shows where a task's data is."""
+    remedy = "Remove unused services, configs and secrets. The next snapshot will be smaller"
+    limit = context.cluster.spec.task_history_limit if context.cluster else None
+    if limit is None or 0 <= limit <= _DEFAULT_TASK_HISTORY:  # a negative limit keeps all tasks
+        return remedy
+    return f"{remedy}. Also shorten the task history: docker swarm update --task-history-limit {_DEFAULT_TASK_HISTORY}"

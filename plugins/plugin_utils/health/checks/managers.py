@@ -7,8 +7,13 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
-from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import rejoin_command, removal_advice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import (
+    UNLOCK,
+    rejoin_command,
+    removal_advice,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import CANNOT_START, described_state
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings, from_reasons
@@ -18,8 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import othe
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import move_command
 
-_UNLOCK = "ansible-playbook quorate.swarm.unlock"
-_RESTART = "ansible-playbook quorate.swarm.health -e health_remedy=restart -e health_confirmed=true"
+_RESTART = "ansible-playbook quorate.swarm.health -e health_remedy=restart"
 
 
 def check_stale(context: Context) -> Findings:
@@ -88,7 +92,7 @@ def _unreachable_remedy(context: Context, node: Node) -> str:
     }.get(info.state if info else None, "Check that it can reach the other managers on TCP port 2377")
     if info is None or info.is_silent:  # only the host itself can leave and join
         return f"{first}. {removal_advice(context, node)}"
-    return f"{first}. If it is broken for good: {rejoin_command(context.hosts[node.id])}"
+    return f"{first}. If it is broken for good, let it join again: {rejoin_command(context.hosts[node.id])}"
 
 
 def check_locked(context: Context) -> Findings:
@@ -105,7 +109,7 @@ def _locked_remedy(context: Context, host: str) -> str:
     """
     if context.troubles.has_damaged_store(host):
         return f"Fix {CANNOT_START} first: an unlock will not help"
-    remedy = f"With the key in swarm_unlock_keys or in the escrow, run: {_UNLOCK}"
+    remedy = f"With the key in swarm_unlock_keys or in the escrow, run: {UNLOCK}"
     if context.key and context.key.current_entry:
         return remedy
     if context.swarm.host:
@@ -126,7 +130,7 @@ def check_all_queried(context: Context) -> Findings:
             yield Finding("manager_not_asked", "warning", what, host, remedy=remedy)
     missing = [node.name for node in reachable if node.id not in context.hosts]
     if missing:
-        what = f"{len(missing)} reachable manager(s) are not hosts of this play"
+        what = f"this play has no host for {counted(len(missing), 'reachable manager')}"
         play = context.play
         is_limited = not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(play.hosts)
         action = "Include them in the run, for example in --limit" if is_limited else "Add them to the inventory"

@@ -8,7 +8,6 @@ from __future__ import annotations
 import collections
 import dataclasses
 import ipaddress
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import is_ip_address
@@ -16,7 +15,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import abrid
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CLUSTER, GOSSIP, OVERLAY
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import BRING_NODES_BACK
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_remedies import renew_endpoints
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_remedies import (
+    IN_FIREWALLS,
+    renew_endpoints,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network_views import Views
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
@@ -148,31 +150,23 @@ def _link_remedy(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | 
         return remedy
     remedy = _opening(links, culprit)
     if links[0].purpose == OVERLAY and culprit and culprit.host:  # a lost ping does not prove a closed port
-        remedy += f". If no firewall is in the way, as after --force-new-cluster, {renew_endpoints(seen, culprit.host)}"
+        remedy += f". If no firewall is in the way, {renew_endpoints(seen, culprit.host)}"
     return remedy
 
 
 def _opening(links: t.Sequence[Link], culprit: LinkEnd | None) -> str:
     """The remedy that opens a port in the firewall.
 
-    The rule names its sources, because VXLAN is not authenticated and must not be open to everybody.
+    It names the addresses, because VXLAN is not authenticated and must not be open to everybody.
     """
     purpose = links[0].purpose
     port = links[0].port
     protocols = ("tcp", "udp") if purpose == GOSSIP else (links[0].protocol,)
     ends = [*filter(None, [culprit]), *(end for link in links[:_MOST_LISTED] for end in (link.source, link.target))]
-    hosts = ",".join(dict.fromkeys(end.host for end in ends if end.host))
-    sources = ",".join(dict.fromkeys(end.address for end in ends if end.address))
-    program = "ip6tables" if ":" in sources else "iptables"
-    rules = [
-        f"{program} -I INPUT -p {protocol} --dport {port} -s {shlex.quote(sources)} -j ACCEPT" for protocol in protocols
-    ]
-    commands = " && ".join(ad_hoc_command(hosts, rule) for rule in rules)
+    addresses = list(dict.fromkeys(end.address or end.name for end in ends))
+    last = "the other nodes" if len(links) > _MOST_LISTED else addresses.pop()
     ports = " and ".join(f"{port}/{protocol}" for protocol in protocols)
-    return (
-        f"Allow {ports} between the nodes, in both directions, in host firewalls and security groups. "
-        f"For incoming traffic, until the next reboot: {commands}"
-    )
+    return f"Allow {ports} between {', '.join(addresses)} and {last}, {IN_FIREWALLS}"
 
 
 def check_ingress(context: Context) -> Findings:

@@ -57,7 +57,8 @@ def check_states(context: Context) -> Findings:
         name = context.name_of(node)
         if node.manager and context.options.managers_drained and node.availability != "drain":
             what = f"the manager can run tasks, because its availability is {node.availability}"
-            yield Finding("manager_runs_tasks", "warning", what, name, remedy="Run quorate.swarm.drain_managers")
+            remedy = "Drain the managers: ansible-playbook quorate.swarm.drain_managers"
+            yield Finding("manager_runs_tasks", "warning", what, name, remedy=remedy)
         if node.state == "unknown" and (node.is_reachable or not node.manager):  # otherwise it is manager_unreachable
             remedy = f"Check that its engine is running and can reach the managers. {removal_advice(context, node)}"
             yield Finding("node_unknown", "warning", "the node is in state unknown", name, remedy=remedy)
@@ -80,7 +81,7 @@ def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Co
     elif context.hosts.get(node.id) in cut_off:
         remedy = "Fix cluster_port_blocked"
     elif info and info.state == "pending":
-        remedy = "Run quorate.swarm.bring_nodes_back"
+        remedy = f"Reconnect it: {BRING_NODES_BACK}"
     elif info and info.state == "worker" and info.facts.symptoms and info.facts.symptoms.engine_disabled:
         remedy = "This run may have just started its engine through the socket. Fix engine_disabled, and check again"
     elif info and info.state == "worker":
@@ -90,8 +91,8 @@ def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Co
         remedy = f"Start its engine: {module_command(context.name_of(node), 'swarm_engine', 'state=started')}"
     elif info is None and (host := former_host(context, node)):
         remedy = (
-            f"Its host {host} has left the swarm. {CHECK_MOUNT}. {removal_advice(context, node)}. "
-            f"To join it again: {BRING_NODES_BACK}"
+            f"Its host {host} has left the swarm. {CHECK_MOUNT}. To join it again: {BRING_NODES_BACK}. "
+            f"{removal_advice(context, node)}"
         )
     else:
         remedy = f"Start its engine. {removal_advice(context, node)}"

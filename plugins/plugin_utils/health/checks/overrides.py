@@ -36,7 +36,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.scaled_label import SCALED, scaled_back
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import exclusions
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.unstarted_label import UNSTARTED
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import send_back_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import BRING_NODES_BACK
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_commands import send_back_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import IMAGE_ONLY, recorded_choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import CANCEL, options_to_finish
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
@@ -117,7 +118,7 @@ def _holds(context: Context) -> Findings:
 
 def _parked(spec: Json) -> tuple[str, str]:
     what = "the service is parked after a restore or recovery, which can keep its tasks from starting"
-    return what, "Run quorate.swarm.bring_nodes_back"
+    return what, f"Release it: {BRING_NODES_BACK}"
 
 
 def _describe_placement(spec: Json) -> tuple[str, str]:
@@ -160,7 +161,10 @@ def _undo_remedy(spec: Json, label: str, options: t.Sequence[str]) -> str:
 
 
 def _unstarted(spec: Json) -> tuple[str, str]:
-    command = f"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE -e replay_only=service/{spec['Name']}"
+    command = (
+        f"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE -e replay_only=service/{spec['Name']} "
+        "-e replay_start=true"
+    )
     return "replay has created the service, and has not started it", f"Once its data is in place, run: {command}"
 
 

@@ -51,7 +51,7 @@ def check_readable(context: Context) -> Findings:
     facts = context.swarm.view.facts
     if context.swarm.host and None in (facts.services, facts.workloads, facts.applications):
         what = f"{context.swarm.host} could not read the services or their tasks, so they were not checked"
-        remedy = "The warning of swarm_info has the cause. Check that docker service ls answers there, and run again"
+        remedy = "The warning of swarm_info has the cause. Check that Docker lists the services there, and run again"
         yield Finding("services_unchecked", "warning", what, remedy=remedy)
 
 

@@ -17,7 +17,7 @@ def check_escrowed(context: Context) -> Findings:
     key = context.key
     if key is None:
         what = "autolock is on, but without an escrow there is no way to check that the unlock key is stored"
-        remedy = "Set swarm_escrow_file or swarm_escrow_program, and run quorate.swarm.rotate_unlock_key"
+        remedy = f"Set swarm_escrow_file or swarm_escrow_program in the inventory, and store the key: {STORE_KEY}"
         yield Finding("escrow_not_configured", "info", what, remedy=remedy)
     elif not key.unlock_key_fingerprint:
         what = f"could not check whether the unlock key is in the escrow: {key.msg or 'no answer'}"
@@ -35,4 +35,5 @@ def check_age(context: Context) -> Findings:
     limit = context.options.trust_days
     if 0 < limit < age:
         what = f"the unlock key has been in the escrow for {age:.1f} days; the limit is {limit:g} days"
-        yield Finding("unlock_key_old", "warning", what, remedy="Run quorate.swarm.rotate_unlock_key")
+        remedy = "Rotate it: ansible-playbook quorate.swarm.rotate_unlock_key"
+        yield Finding("unlock_key_old", "warning", what, remedy=remedy)

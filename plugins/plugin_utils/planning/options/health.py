@@ -27,5 +27,6 @@ class HealthOptions:
     settle_timeout: int = 60
     ask_timeout: int = 60
     remedy: t.Literal["none", "restart", "reboot", "replace"] = "none"
+    restart_hosts: list[str] = dataclasses.field(default_factory=list)
     confirmed: bool = False
     reboot_command: str = ""

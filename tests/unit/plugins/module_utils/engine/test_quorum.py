@@ -169,7 +169,7 @@ def test_a_host_name_of_several_nodes_must_be_told_apart() -> None:
     [
         (3, {}, 0, None),
         (3, {}, 1, None),
-        (3, {}, 2, "Have 5 reachable managers"),
+        (3, {}, 2, "Add managers until there are 5"),
         (3, {"reachability": "unreachable"}, 1, "Bring the unreachable managers back"),
         (5, {}, 2, None),
     ],

@@ -56,7 +56,7 @@ def test_a_container_that_does_not_start(facts, error, advice):
 @pytest.mark.parametrize(
     ("error", "advice"),
     [
-        ("No such image: app:1", "journalctl"),
+        ("No such image: app:1", "journal on"),
         ("unauthorized: authentication required", "--with-registry-auth"),
         ("error from registry: access forbidden", "--with-registry-auth"),
         ('Head "https://r.example/v2/app/manifests/1": no basic auth credentials', "--with-registry-auth"),

@@ -44,7 +44,10 @@ EXPECTED = {
     "placing": ("temporary_change_left", "-e bring_nodes_back_send_back=web"),
     "leaves": ("temporary_change_left", "'node.id!=p1w8e7r2t6y3u5i4o0a9s8d7f' --label-rm quorate.swarm.leaves web"),
     "scaled": ("temporary_change_left", "docker service update --replicas 2 --label-rm quorate.swarm.scaled web"),
-    "held": ("temporary_change_left", "quorate.swarm.replay -e swarm_archive=ARCHIVE -e replay_only=service/web"),
+    "held": (
+        "temporary_change_left",
+        "quorate.swarm.replay -e swarm_archive=ARCHIVE -e replay_only=service/web -e replay_start=true",
+    ),
 }
 
 

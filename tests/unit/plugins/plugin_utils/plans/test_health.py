@@ -504,7 +504,7 @@ def test_what_a_finding_advises_can_be_run_as_it_stands() -> None:
 def test_a_manager_whose_host_does_not_answer_cannot_join_again(seen: dict[str, Any], command: str) -> None:
     finding = judge(unreachable("m3", m3=seen))["swarms"][0]["findings"][0]
     assert finding["id"] == "manager_unreachable"
-    assert re.findall(r"for good: ansible-playbook quorate\.swarm\.(\w+) ", finding["remedy"]) == [command]
+    assert re.findall(r"for good, [a-z ]+: ansible-playbook quorate\.swarm\.(\w+) ", finding["remedy"]) == [command]
 
 
 def test_a_worker_is_no_cause_of_a_lost_quorum() -> None:

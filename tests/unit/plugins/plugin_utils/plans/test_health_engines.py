@@ -96,7 +96,7 @@ def test_a_certificate_that_a_wrong_clock_expires_needs_no_repair() -> None:
     remedy = findings(lone("error"), m1=diagnosis("m1", "certificate", clock=NOW + 10**7))["engine_cannot_start"][
         "remedy"
     ]
-    assert ("timedatectl" in remedy, "quorate.swarm.repair" in remedy) == (True, False)
+    assert ("Synchronize the clock" in remedy, "quorate.swarm.repair" in remedy) == (True, False)
 
 
 def test_a_lost_address_is_no_case_for_a_repair() -> None:
@@ -177,7 +177,10 @@ def test_a_pending_worker_is_not_told_to_start() -> None:
     infos = everywhere(lambda nodes: nodes["w1"].update(state="down"))
     infos["w1"] = {**away("w1", "pending"), "state_directory": disk("w1", role="worker"), "engine_error": "no route"}
     finding = findings(infos)["node_down"]
-    assert ("no route" in finding["what"], finding["remedy"]) == (True, "Run quorate.swarm.bring_nodes_back")
+    assert ("no route" in finding["what"], finding["remedy"]) == (
+        True,
+        "Reconnect it: ansible-playbook quorate.swarm.bring_nodes_back",
+    )
 
 
 def test_managers_behind_a_closed_port_need_no_recovery() -> None:

@@ -106,10 +106,10 @@ def test_a_node_outside_the_gossip_is_one_problem_with_its_cause(evidence: Any, 
     assert found(infos) == [(kind, "w1" if in_play else "w1 (id-w1)")]
 
 
-def test_an_open_port_is_not_blamed_and_the_restart_holds_the_tasks() -> None:
+def test_an_open_port_is_not_blamed_and_the_restart_is_one_command() -> None:
     (finding,) = judge(split(converged()))["swarms"][0]["findings"]
     modules = [word for word in finding["remedy"].split() if word.startswith("quorate.swarm.")]
-    assert modules == ["quorate.swarm.swarm_hold", "quorate.swarm.swarm_engine", "quorate.swarm.swarm_hold"]
+    assert modules == ["quorate.swarm.health"] and finding["remedy"].endswith("-e health_restart_hosts=w1")
 
 
 def test_a_blocked_port_is_reported_once() -> None:
@@ -166,7 +166,7 @@ def test_the_advised_mtu_is_that_of_the_path() -> None:
     app(infos, "m2")["paths"][0]["largest"] = 1400  # measured with a path MTU of 1450
     (problem,) = network.problems(observed(infos))
     assert "driver.mtu=1450" in problem.remedy
-    assert f"-s 1472 {W1}" in problem.remedy
+    assert "Raise the MTU between the hosts to 1500" in problem.remedy
 
 
 @pytest.mark.parametrize(
@@ -269,7 +269,7 @@ def test_a_peer_outside_the_play_does_not_hide_one_that_has_announced_no_endpoin
     app(infos, "m2")["paths"] = [{"address": outside, "largest": 1450}]
     (problem,) = network.problems(observed(infos))
     assert problem.key == ("overlay_unreachable", "app")
-    assert "ansible w1 --become -m quorate.swarm.swarm_engine" in problem.remedy
+    assert "-e health_restart_hosts=w1" in problem.remedy
 
 
 def test_pings_without_tcp_name_the_checksum_offload() -> None:
@@ -288,7 +288,7 @@ def test_a_dead_link_gets_a_restart_and_no_firewall_advice_if_another_network_wo
         infos["m2"]["overlay"]["networks"][index]["paths"][-1]["largest"] = 0
     (finding,) = judge(infos)["swarms"][0]["findings"]
     for remedy in (finding["remedy"], *(problem.remedy for problem in network.problems(observed(infos)))):
-        assert "ansible w1 --become -m quorate.swarm.swarm_engine -a state=restarted" in remedy
+        assert "-e health_restart_hosts=w1" in remedy
         assert ("Allow " in remedy) is blames_port
 
 
@@ -300,7 +300,7 @@ def test_an_engine_that_a_clone_has_displaced_in_its_own_gossip_is_the_one_to_re
     infos["m3"]["overlay"]["networks"][0]["paths"][-1]["largest"] = 0
     assert found(infos) == [("gossip_peer_missing", "w1")]
     (finding,) = judge(infos)["swarms"][0]["findings"]
-    assert "ansible w1 --become -m quorate.swarm.swarm_engine" in finding["remedy"]
+    assert "-e health_restart_hosts=w1" in finding["remedy"]
 
 
 def test_an_engine_that_gossips_under_another_address_is_not_displaced() -> None:

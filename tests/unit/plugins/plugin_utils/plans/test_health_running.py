@@ -51,11 +51,13 @@ def first(infos: Infos, **options: Any) -> dict[str, str]:
     return dict(judge(infos, **options)["swarms"][0]["findings"][0])
 
 
-@pytest.mark.parametrize(("purpose", "port"), [("gossip", "tcp --dport 7946"), ("overlay", "udp --dport 4789")])
+@pytest.mark.parametrize(("purpose", "port"), [("gossip", "7946/tcp and 7946/udp"), ("overlay", "4789/udp")])
 def test_the_node_that_all_failures_share_is_named_once(purpose: str, port: str) -> None:
     infos = with_worker(m1=[probe(purpose, W1), probe(purpose, M2, "")], m2=[probe(purpose, W1)])
     assert named(judge(infos)) == [(f"{purpose}_port_blocked", "warning", "w1")]
-    assert f"ansible w1,m1,m2 --become -a 'iptables -I INPUT -p {port} -s {W1},{M1},{M2} " in first(infos)["remedy"]
+    remedy = first(infos)["remedy"]
+    assert remedy.startswith(f"Allow {port} between {W1}, {M1} and {M2},")
+    assert ("firewalld" in remedy, "ufw" in remedy, "iptables" in remedy) == (True, True, False)
 
 
 def test_the_data_path_has_its_own_port_and_addresses() -> None:
@@ -124,7 +126,10 @@ def test_a_node_outside_the_gossip_is_named_even_if_an_engine_has_just_started(
     infos[host]["ports"]["gossip_seconds"] = seconds
     assert named(judge(infos)) == [("gossip_peer_missing", "warning", "w1")]
     (finding,) = judge(infos)["swarms"][0]["findings"]
-    assert ("not have formed yet" in finding["remedy"], "state=restarted" in finding["remedy"]) == (is_new, not is_new)
+    assert ("not have formed yet" in finding["remedy"], "health_restart_hosts" in finding["remedy"]) == (
+        is_new,
+        not is_new,
+    )
 
 
 @pytest.mark.parametrize(("peers", "found"), [([M1, M2, M3], True), ([M1, M2, M3, "10.1.1.1"], False)])
@@ -189,7 +194,7 @@ def failing(running: int, state: str, error: str, **more: Any) -> Infos:
         ("pending", "no suitable node (scheduling constraints not satisfied on 2 nodes)", "--constraint-rm"),
         ("pending", "no suitable node (insufficient resources on 2 nodes)", "--reserve-memory"),
         ("pending", "no suitable node (host-mode port already in use on 2 nodes)", "docker service scale web=1"),
-        ("pending", "no suitable node (1 node not available for new tasks)", "--availability active"),
+        ("pending", "no suitable node (1 node not available for new tasks)", "availability of a drained one"),
         ("rejected", "No such image: nosuch:1", "--with-registry-auth"),
         ("rejected", 'invalid mount config for type "bind": bind source path does not exist: /nope', "--mount-rm"),
         ("failed", "task: non-zero exit (1)", "docker service logs"),
@@ -235,7 +240,7 @@ def test_a_bridge_that_takes_the_route_to_a_node(probes: Any, interface: str, pr
         {"address": "192.0.2.6", "prefix": prefix, "interface": interface, "kind": "permanent"},
     ]
     remedy = first(infos)["remedy"]
-    assert (interface in remedy, "iptables" in remedy) == (is_cause, not is_cause)
+    assert (interface in remedy, "firewalld" in remedy) == (is_cause, not is_cause)
 
 
 def test_a_worker_whose_host_answers_is_started_and_not_removed() -> None:

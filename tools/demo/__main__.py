@@ -105,6 +105,9 @@ def demonstrate(lab: Lab) -> None:
     key = lab.unlock_key
     site = {"swarm_data_repository": "~/swarm-data", "swarm_unlock_keys": [key]}
     fill(m1, w1)
+    if m1.run("test -e /proc/net/ip_vs", check=False).returncode:
+        show("This machine's kernel has no IPVS, so virtual IPs do not work in the lab. The demo needs none.")
+        site["swarm_accepted_findings"] = ["ipvs_missing"]
     before = inventory_of(m1)
     show(m1.docker("node", "ls"))
     show(m1.docker("service", "ls"))
@@ -132,6 +135,7 @@ def demonstrate(lab: Lab) -> None:
         "swarm_recovery_point": "latest",
         "restore_move_address": True,
         "restore_lost_managers": ["m1", "m2", "m3"],
+        "restore_rotate_unlock_key": False,
         "restore_confirmed": True,
     }
     playbook(user, "quorate.swarm.restore", {**site, **options})

@@ -86,7 +86,7 @@ class ActionModule(ActionBase):
             return {**result, **answer}
         found = decode(FetchedArchive, answer)
         if is_latest(os.path.basename(archive)):
-            self._display.display(printable(f"  The latest archive of swarm {found.cluster_id} is {found.name}"))
+            self._display.display(printable(f"  The latest archive is {found.name}"))
         path = found.path
         stays_on_host = to == here and not path.endswith(ENCRYPTED)
         if stays_on_host and path.startswith(options["folder"]):

@@ -11,7 +11,7 @@ import time
 import typing as t
 
 from ansible import context
-from ansible.errors import AnsibleActionFail, AnsibleError, AnsibleLookupError
+from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
@@ -47,6 +47,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_settings import for_subject, read_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import Attendance
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import LookupFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options, flow, is_plain
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import BORROWED, Settings
@@ -92,7 +93,7 @@ class ActionModule(ActionBase):
         settings = CompatSettings.of(self, task_vars)
         try:
             check_extra_vars(settings)
-        except AnsibleLookupError as error:
+        except LookupFailed as error:
             return self._print(Digest(), {**result, "failed": True, "msg": str(error)}, task_vars)
         settings.warn_of_old_names()
         if args["seen"]:
@@ -118,7 +119,7 @@ class ActionModule(ActionBase):
             plan.failures = [*plan.failures, advice]
         shown = present(operation, plan, play)
         digest = digest_of(plan, names, shown.heading, commands.complete, is_verbose=play.is_verbose)
-        if any(role not in (operation, SHARED_ROLE) for role in settings.roles):
+        if play.is_step:
             is_confirmed = not play.check and not missing_confirmation(settings)
             digest.mark_as_intermediate(is_quiet=is_confirmed and not play.is_verbose)
         if shown.result.get(CONFIRMATION_REQUIRED):
@@ -176,6 +177,7 @@ class ActionModule(ActionBase):
             check=bool(self._task.check_mode),
             now=time.time(),
             is_verbose=self._display.verbosity > 0,
+            is_step=_is_step(operation, settings.roles),
             settings=play_settings,
         ).for_hosts(hosts)
         if phase.subject is None:
@@ -226,6 +228,11 @@ class ActionModule(ActionBase):
                     "The playbooks of this collection gather no facts."
                 )
         return values
+
+
+def _is_step(operation: str, roles: t.Collection[str]) -> bool:
+    """Whether the role of another operation is running. The role report only borrows the settings of health."""
+    return operation != "report" and any(role not in (operation, SHARED_ROLE) for role in roles)
 
 
 def _confirmation(operation: str, pinned: Json, commands: PrintedCommands) -> NextStep:

@@ -483,6 +483,8 @@ class Run:
             return encode(ArchiveListing([f"{directory}/{name}" for name in reversed(names)], {}, directory))
         if name in ("swarm_archive_fetch", "swarm_archive_copy"):
             path, checksum = options["archive"], ""  # all hosts see the files of the test
+            if path.endswith("/latest"):
+                path = str(max(path_on(self.world, host, path).parent.glob("swarm_*")))
             if options.get("to") == "localhost":
                 path = str(shutil.copy(path_on(self.world, host, path), self._stage()))
                 checksum = hashlib.sha256(Path(path).read_bytes()).hexdigest()

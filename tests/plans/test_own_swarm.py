@@ -41,7 +41,7 @@ def assert_told(run, host):
 def test_after_a_replaced_state_no_advice_repeats_that_option(site):
     options = {**restore(site).options, "restore_replace_state": True, "restore_lost_managers": ["m3"]}
     site.world.hosts["m3"]["unreachable"] = "it is off"
-    assert "replace the host and run again WITHOUT restore_replace_state" in output_of(
+    assert "in its place and run: ansible-playbook quorate.swarm.bring_nodes_back" in output_of(
         Run(site.world, "restore", options)
     )
     assert "DISCARDS all changes since" in output_of(Run(site.world, "restore", options))

@@ -46,4 +46,7 @@ def test_a_named_host_outside_the_swarm_is_not_reported_as_a_lost_quorum(tmp_pat
     site = Site(tmp_path, None)
     CASES["bring_nodes_back"](site)
     (message,) = set(Run(site.world, "bring_nodes_back", {"bring_nodes_back_host": "m3"}).failures.values())
-    assert "bring_nodes_back_host is m3, but it is in no swarm. Set it to a manager of the target swarm: m1" in message
+    assert (
+        "bring_nodes_back_host is m3, but it is in no swarm. To name the swarm by one of its managers, add -e bring_nodes_back_host=m1"
+        in message
+    )

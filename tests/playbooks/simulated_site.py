@@ -50,6 +50,7 @@ class Site:
         self.ansible = ansible
         self.callback = "default"
         self.environment: dict[str, str] = {}
+        self.variables: dict[str, Any] = {}  #: of all hosts in the inventory
         self.groups: dict[str, Any] = {}  #: further groups of the inventory, in its format
         self.controller = folder / "controller"
         self.controller.mkdir()
@@ -136,4 +137,4 @@ class Site:
             "ansible_python_interpreter": sys.executable,
             "ansible_remote_tmp": str(self.world.folder / "tmp"),
         }
-        return {"all": {"vars": variables, "children": groups | self.groups}}
+        return {"all": {"vars": variables | self.variables, "children": groups | self.groups}}

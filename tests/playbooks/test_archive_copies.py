@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 from pathlib import Path
 
@@ -36,12 +37,16 @@ def test_each_archive_is_copied_and_a_place_that_is_down_keeps_no_other_from_its
     site.world.hosts["store"]["unreachable"] = "the cable is cut"
     run = site.play("backup", **options)
     assert run.status == 2
-    assert "FAILED afterwards: Could not copy" in run.output
+    assert "but the archive was NOT copied to /srv/copies on store" in run.output
+    hosts = set(
+        re.findall(r"ansible-playbook -i .*? quorate.swarm.copy_archive -e (copy_archive_host=\w+)", run.output)
+    )
     assert copied()[1] == 2
     assert copied()[0] >= 2
     site.world.hosts["store"]["unreachable"] = ""
-    run = site.play("copy_archive", copy_archive_host="m2,b1", **options)
-    assert run.status == 0, run.output
+    for option in hosts:
+        run = site.play("copy_archive", option, **options)
+        assert run.status == 0, run.output
     newest = {max(archives(site, host)) for host in ("m2", "b1")}
     assert newest <= {path.name for path in there.iterdir()}
 

@@ -43,7 +43,7 @@ def play(site, shared, playbook, *arguments):
 def test_latest_is_of_this_swarm(site, shared, command):
     run = play(site, shared, *command)
     assert run.status == 0, run.output
-    assert f"The latest archive of swarm {RED} is {OURS}" in run.output
+    assert f"The latest archive is {OURS}" in run.output
     assert THEIRS not in run.output
 
 
@@ -51,7 +51,7 @@ def test_restore_knows_the_swarm_from_a_worker_or_refuses(site, shared):
     for host in ("m1", "m2", "m3"):
         site.world.lose(host)
     run = play(site, shared, "restore", "restore_host=m1", "--check")
-    assert run.status == 0 and f"Archive {OURS} of swarm {RED}" in run.output, run.output
+    assert run.status == 0 and f"The latest archive is {OURS}" in run.output, run.output
     site.world.lose("w1")
     run = play(site, shared, "restore", "restore_host=m1", "restore_confirmed=true")
     assert run.status == 2 and f"swarm {BLUE}: {THEIRS}; swarm {RED}: {OURS}" in run.output, run.output
@@ -59,7 +59,7 @@ def test_restore_knows_the_swarm_from_a_worker_or_refuses(site, shared):
 
 def test_a_lone_manager_gets_the_archive_of_its_swarm_or_is_told_to_leave(site, shared):
     run = play(site, shared, "restore", "restore_host=b1", "--limit=b1")
-    assert f"Archive {THEIRS} of swarm {BLUE}" in run.output and "swarm leave" not in run.output, run.output
+    assert f"The latest archive is {THEIRS}" in run.output and "swarm leave" not in run.output, run.output
     (shared / THEIRS).unlink()
     run = play(site, shared, "restore", "restore_host=b1", "restore_confirmed=true", "restore_replace_state=true")
     assert run.status == 2 and f"b1 is in a swarm of its own, {BLUE}" in run.output, run.output

@@ -31,8 +31,8 @@ def test_managers_that_are_named_as_lost_are_not_missed(site: Site) -> None:
     options = {"recover_quorum_lost_managers": ["m2", "m3"], "recover_quorum_confirmed": True}
     run = site.play("recover_quorum", **options)
     assert run.status == 0, run.output
-    assert "m2 is declared lost: replace the host and run again" in run.output
-    assert "quorum: 1 of 1 managers reachable, 0 may fail" in run.output
+    assert "To do: keep m2, m3 off, which you have declared lost" in run.output
+    assert "1 of 1 managers reachable, 0 may fail" in run.output
     assert all_up(site, managers=1, nodes=2)
 
     for name in ("m2", "m3"):

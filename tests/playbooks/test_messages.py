@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 from cases import RED
 from simulated_site import Site
 
@@ -14,8 +16,5 @@ def test_a_failed_backup_names_the_variable_that_allows_it(site: Site) -> None:
     site.world.add_swarm(RED, ["m1"])
     run = site.play("backup", "backup_method=cold")
     assert run.status != 0
-    assert (
-        "Set backup_allow_control_plane_outage to accept that"
-        in run.output.partition("Report the result for each swarm")[2]
-    )
-    assert site.play("backup", "backup_method=cold", "backup_allow_control_plane_outage=true").status == 0
+    (option,) = set(re.findall(r"Add -e (\S+) to accept that", run.output.partition("Report the result")[2]))
+    assert site.play("backup", "backup_method=cold", option).status == 0

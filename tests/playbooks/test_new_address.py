@@ -24,7 +24,7 @@ def test_a_restore_lists_all_obstacles_and_then_moves(site: Site) -> None:
     site.world.hosts["m1"]["address"] = "192.168.1.21"
     first = site.play("restore", **options)
     assert first.status != 0
-    assert "Set restore_move_address" in first.output and "in restore_lost_managers" in first.output, first.output
+    assert "Add -e restore_move_address=true" in first.output and "restore_lost_managers" in first.output, first.output
     run = site.play("restore", **options, restore_move_address=True, restore_lost_managers=["10.0.0.11"])
     assert run.status == 0 and all_up(site, 1, 2), run.output
     assert (nodes(site), site.world.hosts["w1"]["restarts"]) == (before, 1)

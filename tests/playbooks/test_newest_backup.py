@@ -70,6 +70,11 @@ def restored_on(site):
     return [host for host, facts in site.world.hosts.items() if facts.get("origin")]
 
 
+def joins_of(plan):
+    """The role of each host that joins, by the table of a plan."""
+    return dict(re.findall(r"(?m)^  (\w+) .* joins as a (\w+)$", plan.output))
+
+
 def test_the_inventory_suffices_for_the_newest_archive(site, copies):
     store(site, "m1", copies, OLD)
     newest = store(site, "m3", copies, NEW)
@@ -77,7 +82,7 @@ def test_the_inventory_suffices_for_the_newest_archive(site, copies):
     plan = site.play("restore")
     assert not any(facts["cluster"] for facts in site.world.hosts.values())
     assert printed(plan, "To carry out") == ("restore", f"swarm_archive={newest}", "restore_confirmed=true")
-    assert "Will join m1, m2 as managers" in plan.output and "Will join w1 as a worker" in plan.output
+    assert joins_of(plan) == {"m1": "manager", "m2": "manager", "w1": "worker"}
     assert "WARNING: the backup" not in plan.output and "could not be read" not in plan.output
     confirm(site, plan)
     assert restored_on(site) == ["m3"]
@@ -127,11 +132,11 @@ def test_a_manager_that_is_not_replaced_must_be_declared_lost(site, copies):
     site.world.hosts["m3"]["unreachable"] = "no route"
     refusal = site.play("restore")
     assert "To carry out" not in refusal.output
-    command = printed(refusal, "print the plan")
+    command = printed(refusal, "print the plan, run")
     assert command == ("restore", "restore_lost_managers=m3")
     plan = site.play(*command)
     assert "on m3 could not be read" in plan.output
-    assert "Will join m2 as a manager" in plan.output
+    assert joins_of(plan) == {"m2": "manager", "w1": "worker"}
     confirm(site, plan)
     assert site.world.hosts["m2"]["cluster"] == RED
 
@@ -140,7 +145,7 @@ def test_a_host_that_replaces_a_lost_manager_is_named_as_joining(site, copies):
     store(site, "m1", copies, OLD)
     lose(site)
     plan = site.play("restore", "restore_lost_managers=m2,m3")
-    assert "Will join m2, m3 as managers" in plan.output, plan.output
+    assert joins_of(plan) == {"m2": "manager", "m3": "manager", "w1": "worker"}, plan.output
     confirm(site, plan)
     assert site.world.hosts["m3"]["cluster"] == RED
 
@@ -232,4 +237,4 @@ def test_a_quorum_recovery_names_its_joins_and_the_groups_of_each_swarm(site, co
     remedy = re.search(f"To recover swarm {RED}, add -e (\\S+) -e (\\w+=\\w+)", refusal.output)
     assert remedy, refusal.output
     plan = site.play("recover_quorum", *remedy.groups())
-    assert "Will join m2, m3 as managers" in plan.output and "Will join w1 as a worker" in plan.output, plan.output
+    assert joins_of(plan) == {"m2": "manager", "m3": "manager", "w1": "worker"}, plan.output

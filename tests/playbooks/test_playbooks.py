@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -17,6 +18,14 @@ from simulated_site import KILLED, Site
 ROOT = Path(__file__).parent.parent.parent
 
 each_playbook = pytest.mark.parametrize("playbook", CASES)
+
+
+def verdict_of(output: str) -> str:
+    """The lines before the recap. If skipped tasks are hidden, Ansible names a task only after it has printed them."""
+    ending = re.search(
+        r"\n((?:(?!TASK |ok: |changed: |included: ).+\n)*)\nTASK \[Print the verdict.*\nok: .*\n\nPLAY RECAP", output
+    )
+    return ending[1] if ending else ""
 
 
 def test_every_playbook_has_a_case() -> None:
@@ -35,9 +44,11 @@ def test_it_does_its_work(site: Site, playbook: str) -> None:
     run = site.play(playbook, *texts, **case.options)
     assert run.status == 0, run.output
     assert case.done(), run.output
+    assert verdict_of(run.output), run.output
     after = site.everything()
     run = site.play(playbook, *texts, **case.options)
     assert run.status == 0, run.output
+    assert verdict_of(run.output), run.output
     assert site.everything() == after or case.repeats
 
 

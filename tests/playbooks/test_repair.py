@@ -73,7 +73,7 @@ def test_without_one_the_longest_log_wins_once_all_managers_are_accounted_for(si
     damage(site, "m1", "raft_log", lost=2)
     damage(site, "m2", "raft_log", lost=1)
     damage(site, "m3", unreachable="it is off")
-    assert "name it in repair_lost_managers" in refusal(site)
+    assert "-e repair_lost_managers=" in refusal(site)
     assert repair(site, "repair_lost_managers=m3") == {"m1"}
     assert site.world.swarms[RED]["continued_from"] == "m2"
 

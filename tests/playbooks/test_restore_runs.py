@@ -24,7 +24,7 @@ def test_an_archive_made_by_hand_of_an_autolocked_swarm(site: Site) -> None:
 
     options = {"restore_host": "m1", "swarm_archive": str(archive), "restore_confirmed": True}
     refused = site.play("restore", **options, **escrow)
-    assert refused.status != 0 and "set restore_allow_missing_manifest" in refused.output, refused.output
+    assert refused.status != 0 and "add -e restore_allow_missing_manifest=true" in refused.output, refused.output
     options["restore_allow_missing_manifest"] = True
     refused = site.play("restore", **options)
     assert refused.status != 0 and "swarm_unlock_keys" in refused.output, refused.output
@@ -63,7 +63,7 @@ def test_a_lost_manager_that_is_still_in_the_inventory_is_not_missed(site: Site)
     options = {"restore_host": "m1", "swarm_archive": str(archive), "restore_lost_managers": ["m3"]}
     run = site.play("restore", restore_confirmed=True, **options, **escrow)
     assert run.status == 0 and all_up(site, 2, 3), run.output
-    assert "m3 is declared lost" in run.output
+    assert "keep m3 off, which you have declared lost" in run.output
     assert site.world.swarms[RED]["key"] != KEY
 
 

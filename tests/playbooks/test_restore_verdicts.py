@@ -13,7 +13,7 @@ from cases import KEY, RED
 pytestmark = pytest.mark.slow
 
 ROTATION = "Will rotate the unlock key"
-SAVE = "Save the escrow again"
+SAVE = "again, outside the controller"
 
 
 def play(site, playbook, *arguments, **options):

@@ -38,15 +38,14 @@ def test_the_output_is_short(site: Site, playbook: str, most: int, result: str) 
     assert len(lines) <= most, run.output
     assert re.search(r"^\[\d\d:\d\d\] .*\(.*m2\)", run.output, re.MULTILINE)
     assert result in run.output
-    assert "] Finished.\nswarm " in run.output
-    assert "ansible-playbook -i " in lines[-1]
+    assert re.search(r"\] Finished\.\n(The swarm|Swarm \w+) was ", run.output)
 
 
 @pytest.mark.thorough
 def test_an_unconfirmed_run_is_no_error(site: Site) -> None:
     run = site.play("restore", "restore_confirmed=no", **CASES["restore"](site).options)
     assert run.status == 2
-    assert run.output.index("\nAll checks passed.") < run.output.index("declared lost"), run.output
+    assert run.output.index("\nAll checks passed.") < run.output.index("becomes the first manager"), run.output
     assert run.output.endswith(" -e restore_confirmed=true\n")
     assert "ERROR" not in run.output
     assert "] Stopped: the plan was not confirmed. Nothing was changed.\n" in run.output

@@ -120,7 +120,7 @@ def test_playbook(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
     taken.run(["touch", f"{DIRECTORY}/notes.txt"])
     (collected / "notes.txt").touch()
     backed_up = "Back up the selected manager"
-    new = [backed_up, "Store and verify each copy, and apply retention"]
+    new = [backed_up, "Copy the archive to its destinations, and verify it"]
     assert changes(run) == new
 
     made = set(archives(taken)) - {f"{DIRECTORY}/notes.txt"}

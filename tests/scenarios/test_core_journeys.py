@@ -90,8 +90,8 @@ def lose_and_restore(lab, user):
     keys.append(key_of(lab.host("m1")))
     replace_all_but_m3(lab)
     refusal = user.type(f"{PLAY}restore", status=2)
-    plan = user.paste(refusal, "print the plan", status=2)
-    assert "Will join w1 as a worker" in plan
+    plan = user.paste(refusal, "print the plan, run", status=2)
+    assert re.search(r"w1 +in no swarm +joins as a worker", plan)
     assert lab.host("m1").docker("info", "--format={{.Swarm.LocalNodeState}}").strip() == "inactive"
     user.paste(plan, "To carry out the plan")
     check_swarm(lab, cluster_id)
@@ -110,7 +110,7 @@ def test_with_an_archive(lab_factory, tmp_path):
         user.type(f"{PLAY}backup -e backup_method=cold -e backup_hosts=m2")
         (archive,) = (tmp_path / "archives").glob("*.tar.gz")
         plan = lose_and_restore(lab, user)
-        assert f"-e swarm_archive={archive} " in plan and "Will join m1 as a manager" in plan
+        assert f"-e swarm_archive={archive} " in plan and re.search(r"m1 +in no swarm +joins as a manager", plan)
 
 
 def test_with_a_recovery_point(lab_factory, tmp_path):
@@ -144,7 +144,9 @@ def test_with_the_surveys_of_the_awx_example(awx, lab, tmp_path, monkeypatch):
     (made,) = awx.launch("Swarm backup", backup_method="cold").artifacts["quorate_backup"]["swarms"]
     assert read_manifest(fetch(lab.host("m2"), made["archive"], tmp_path))["method"] == "cold"
     keys = [key_of(lab.host("m1"))]
-    awx.launch("Swarm rotate unlock key", rotate_unlock_key_policy="always")
+    rotation = awx.launch("Swarm rotate unlock key", rotate_unlock_key_policy="always").output
+    assert "skipping:" not in rotation and rotation.count("The unlock key of the swarm was rotated") == 1
+    assert "was rotated" in "".join(rotation.partition("PLAY RECAP")[0].splitlines()[-10:])
     keys.append(key_of(lab.host("m1")))
     replace_all_but_m3(lab)
 

@@ -230,7 +230,7 @@ def test_a_killed_restore_continues(lab_factory: LabFactory, playbook: RunPlaybo
         assert "db-data" not in volumes(w1)
 
         for task, states in (
-            ("Swap the state, start the engine, force a new cluster, compare", ("inactive", "inactive")),
+            ("Restore the swarm state, and force a new cluster", ("inactive", "inactive")),
             ("Join the new workers", ("active", "inactive")),
             ("Join the workers", ("active", "active")),
         ):

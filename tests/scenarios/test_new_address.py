@@ -136,7 +136,7 @@ def test_restore_in_another_subnet(site: Site, playbook: RunPlaybook) -> None:
     inventory, variables = site.inventory(), {"restore_host": "m1", "swarm_archive": str(archive), **site.keys, **point}
     m1.run("mkdir -p /var/lib/docker/disk && mount --bind /var/lib/docker/disk /var/lib/docker/swarm")
     first = text_of(playbook(site.lab, "restore", variables, inventory=inventory, check_rc=False))
-    for remedy in ("mount its parent", "Set restore_move_address", "its address in restore_lost_managers"):
+    for remedy in ("mount its parent", "Add -e restore_move_address=true", "restore_lost_managers="):
         assert remedy in first, first[-3000:]
     m1.run("umount /var/lib/docker/swarm")
 

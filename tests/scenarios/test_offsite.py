@@ -173,7 +173,7 @@ def test_copies_that_fail_are_named_after_the_engine_is_up_again(scene: Scene, p
     ):
         assert re.search(rf"Could not copy {Path(new).name} to {target}: [^:]*.*{cause}", line), line
     assert line.count(f"It is kept as {new} on m1") == 3
-    assert line.count("run quorate.swarm.copy_archive with copy_archive_host=m1") == 3
+    assert line.count("quorate.swarm.copy_archive -e copy_archive_host=m1") == 3
     assert [path.name for path in (scene.here / "good").glob("*.tar.gz*")] == [Path(new).name]
     (written,) = (scene.here / "metrics").iterdir()
     copied = re.findall(r'^quorate_swarm_backup_copied{.*target="(.*)"} (.)$', written.read_text(), re.MULTILINE)

@@ -148,7 +148,7 @@ def test_restore_at_undoes_a_removal(lab_factory, playbook, tmp_path):
         restore(early, "restore_confirmed=true")
         other = restore(late, "restore_confirmed=true", check_rc=False)
         assert other.rc != 0
-        assert "secret later. Add -e restore_replace_state=true" in " ".join(other.readable().split())
+        assert "secret later. To only bring the other nodes back" in " ".join(other.readable().split())
 
 
 def test_a_point_before_a_step_down_needs_the_archive_of_another_manager(lab_factory, playbook, tmp_path):

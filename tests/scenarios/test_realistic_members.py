@@ -85,7 +85,7 @@ def test_a_rejoin_that_is_interrupted_at_each_step(swarm, playbook):
     assert ask(m2, "GET", "/info")["Swarm"]["LocalNodeState"] == "inactive"
     resume = {**REJOIN_M2, "rejoin_manager_even_if_healthy": False}
     for task in (
-        "Replace the former node, keeping its labels and availability",
+        "Take over the labels and availability of the former node",
         "Wait for the held tasks, and release them",
     ):
         assert playbook(lab, "rejoin_manager", resume, env=killed_before(task), check_rc=False).rc < 0

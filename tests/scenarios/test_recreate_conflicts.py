@@ -104,7 +104,7 @@ def test_the_archive_of_another_swarm(lab, module, playbook, tmp_path):
     given = {"swarm_archive": str(archive), "bring_back": "secret/wanted", "bring_back_confirmed": True}
     refused = words(playbook(lab, "bring_back", given, check_rc=False))
     assert f"the archive {archive.name} belongs to swarm {old_swarm}, but this is swarm {new_swarm}" in refused
-    assert "set bring_back_allow_other_swarm to true" in refused
+    assert "add -e bring_back_allow_other_swarm=true" in refused
     assert ask(host, "GET", "/secrets") == []
     assert playbook(lab, "bring_back", given, ["-e", "bring_back_allow_other_swarm=true"]).told(REPORT) == [
         f"Archive {archive.name} of another swarm ({old_swarm}; this is {new_swarm})",

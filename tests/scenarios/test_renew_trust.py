@@ -35,7 +35,7 @@ from quorate_lab.process import wait_until
 #: The steps of a renewal, in their order: a run is killed before each of them.
 STEPS = (
     "Rotate the unlock keys",
-    "Change the key, and put the new one into the escrow",
+    "Change the unlock key, and store it in the escrow",
     "Mark the old keys as retired",
     "Rotate the root CA and the join tokens",
     "Read the certificate of every node",

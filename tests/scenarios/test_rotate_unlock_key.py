@@ -81,7 +81,7 @@ def told(run: AnsibleRun) -> str:
 
 def lines(run: AnsibleRun) -> list[str]:
     """What was said of the swarms, without the closing warning about the escrow."""
-    return [line for line in run.told("Report the result of the rotation") if "Save the escrow again" not in line]
+    return run.told("Report the result of the rotation")
 
 
 def keys(escrow: Escrow) -> tuple[list[str], list[str]]:
@@ -119,7 +119,7 @@ def rotate_with_everything_up(lab: Lab, playbook: RunPlaybook, escrow: Escrow) -
 
     run = rotate(lab, playbook, escrow)
     ((new,), (old,)) = keys(escrow)
-    proof = f"the key file of m1, m2, m3 opens with {new} alone; {old} retired"
+    proof = f"the key file of m1, m2, m3 opens only with {new}; {old} retired"
     assert told(run) == f"the key was rotated from {old} to {new}; {proof}"
     assert [entry["key"] for entry in escrow.entries()] == [current_key(lab), first]
     only_the_newest_opens(lab, escrow)
@@ -131,7 +131,7 @@ def rotate_with_a_manager_down(lab: Lab, playbook: RunPlaybook, escrow: Escrow) 
     before = (escrow.path.read_bytes(), current_key(lab))
     run = rotate(lab, playbook, escrow, check_rc=False)
     assert run.rc == 2
-    assert re.search("FAILED: manager m3 .*name it in rotate_unlock_key_missing_managers", " ".join(run.stdout.split()))
+    assert re.search("FAILED: manager m3 .*add -e rotate_unlock_key_missing_managers=m3", " ".join(run.stdout.split()))
     assert (escrow.path.read_bytes(), current_key(lab)) == before
 
     run = rotate(lab, playbook, escrow, missing_managers=["m3"])
@@ -285,7 +285,7 @@ def test_a_controller_that_dies_between_any_two_steps(lab: Lab, playbook: RunPla
     for step in (
         "Put the current key into the escrow",
         "Check and copy the key file of the other managers",
-        "Change the key, and put the new one into the escrow",
+        "Change the unlock key, and store it in the escrow",
     ):
         kill_before(step)
         assert current_key(lab) == before
@@ -408,7 +408,7 @@ def test_two_swarms_in_one_run(
     run = rotate(lab, playbook, escrow, inventory=inventory, check_rc=False)
     assert run.rc != 0
     assert current_key(lab) != current[red]
-    assert re.search("host blue-m1: FAILED: .*no swarm that was found knows it", run.stdout)
+    assert re.search("host blue-m1: FAILED: .*this run has missed that swarm", run.stdout)
     assert {entry["key"] for entry in escrow.entries() if not entry["retired"]} == {current_key(lab), current[blue]}
 
 

@@ -141,7 +141,7 @@ def test_lost_managers_are_fenced_joined_and_survive_a_reboot(shop, type_command
     assert "recover_quorum_lost_managers" in type_commands(QUORUM_LOST[1], status=2)
     assert UNCONFIRMED in type_commands(QUORUM_LOST[4], status=2)
     assert not has_leader(shop)
-    assert "IDs equal" in type_commands(QUORUM_LOST[5])
+    assert "was recovered with a new cluster" in type_commands(QUORUM_LOST[5])
     listings = shop.host("m1").run(["sh", "-ec", QUORUM_LOST[6]]).stdout
     assert "Leader" in listings and "1/1" in listings
 
@@ -169,7 +169,7 @@ def test_restore_on_new_hosts_and_a_fenced_one_and_then_of_one_service(shop, typ
     assert UNCONFIRMED in type_commands(RESTORE[3], status=2)
     assert not has_leader(shop)
     assert shop.host("w1").docker("volume", "ls", "--quiet") == ""
-    assert "IDs equal" in type_commands(RESTORE[4])
+    assert "The swarm was restored from" in type_commands(RESTORE[4])
     assert_whole(shop, original_id)
     type_commands(RESTORE[5] + RESTORE[6])
     reboot_m3(shop)

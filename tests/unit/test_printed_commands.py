@@ -85,3 +85,14 @@ def test_the_commands_in_all_messages() -> None:
                 mistakes += [f"{path.relative_to(ROOT)}: {mistake}" for mistake in mistakes_in(text)]
     assert commands > 20
     assert not mistakes, "\n".join(mistakes)
+
+
+def test_only_a_plan_prints_a_confirmed_command() -> None:
+    """The recovery sheet prints the command for the plan first. Plans build their commands in swarm_plan.py."""
+    found = []
+    for path in sorted((ROOT / "plugins").glob("*_utils/**/*.py")):
+        source = path.read_text(encoding="utf-8")
+        if "_confirmed" in source:
+            texts = strings_in(ast.parse(source), {})
+            found += [path.name for text in texts if re.search(r"_confirmed(=true| to true)", text)]
+    assert sorted(found) == ["page.py", "plan_display.py"]

@@ -175,7 +175,9 @@ def test_yes_and_no_count_as_they_are_meant(role: str) -> None:
 @pytest.mark.parametrize("role", sorted(set(ROLES) - HELPER_ROLES))
 def test_every_role_has_a_playbook_that_runs_it(role: str) -> None:
     (play,) = load("playbooks", f"{role}.yml")
-    (task,) = play["tasks"]
+    (block,) = play["tasks"]
+    (task,) = block["block"]
+    assert [ending["name"] for ending in block["always"]] == ["Print the verdict"]
     assert task["ansible.builtin.import_role"] == {"name": f"quorate.swarm.{role}", "rolespec_validate": False}
     first = load("roles", role, "tasks", "main.yml")[0]
     assert first["ansible.builtin.import_tasks"] == "../../swarm/tasks/enter.yml"

@@ -32,12 +32,12 @@ _FINAL = 5
 _CHECK_ACCESS = "Check the address, that the bucket exists, and the credentials"
 
 
-class Diagnosis(t.NamedTuple):
+class LastingError(t.NamedTuple):
     cause: str  #: it may quote secrets
     remedy: str
 
 
-def denied_file(messages: str, directories: t.Sequence[str]) -> Diagnosis | None:
+def denied_file(messages: str, directories: t.Sequence[str]) -> LastingError | None:
     """Name the owner of a file that restic may not open. `directories` are those of the repository on this host."""
     denied = _DENIED_FILE.search(messages)
     if not denied:
@@ -49,14 +49,14 @@ def denied_file(messages: str, directories: t.Sequence[str]) -> Diagnosis | None
     owner = _user_name(visible.stat().st_uid)
     is_inside = any(f"{visible}/".startswith(f"{os.path.normpath(directory)}/") for directory in directories)
     if owner == user or not is_inside:
-        return Diagnosis(f"{path}: permission denied", "Correct the owner and the mode of that path")
+        return LastingError(f"{path}: permission denied", "Correct the owner and the mode of that path")
     command = shlex.join(["sudo", "chown", "-R", user, *directories])
     # The shell comment keeps the rest of a message out of the pasted command.
     remedy = f"Run all backups as one user. If that is {user}, take the files back: {command} # on the same host"
-    return Diagnosis(f"permission denied: {visible} belongs to {owner}, and restic runs as {user}", remedy)
+    return LastingError(f"permission denied: {visible} belongs to {owner}, and restic runs as {user}", remedy)
 
 
-def rejected_access(messages: str) -> Diagnosis | None:
+def rejected_access(messages: str) -> LastingError | None:
     """Explain why a repository does not open, if its storage keeps rejecting the request."""
     request, errors = _last_retries(messages)
     if "<config/" in request and len(errors) >= _FINAL and all(map(_REJECTION.search, errors[-_FINAL:])):
@@ -64,14 +64,14 @@ def rejected_access(messages: str) -> Diagnosis | None:
     return None
 
 
-def recurring_error(messages: str) -> Diagnosis | None:
+def recurring_error(messages: str) -> LastingError | None:
     """Explain a time-out by the request that restic was still retrying, if there is one."""
     request, errors = _last_retries(messages)
     is_opening = "<config/" in request
     if not is_opening and len(errors) < _RECURRING:
         return None
     remedy = _CHECK_ACCESS if is_opening else "Correct that error of the storage, and run again"
-    return Diagnosis(f"restic kept retrying this error: {errors[-1]}", remedy)
+    return LastingError(f"restic kept retrying this error: {errors[-1]}", remedy)
 
 
 def _last_retries(messages: str) -> tuple[str, list[str]]:

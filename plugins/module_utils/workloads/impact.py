@@ -192,7 +192,7 @@ class Impact:
         for (node, outcome), same in in_order:
             nodes[f"{', '.join(same)} {outcome}"].append(node)
         ports: dict[str, list[str]] = collections.defaultdict(list)
-        for port in self.ports:
+        for port in dict.fromkeys(self.ports):  # a former node may have the same host name
             ports[port.node].append(str(port))
         until = "until the node is back" if self.event.returns else "here"
         for node, closed in sorted(ports.items()):

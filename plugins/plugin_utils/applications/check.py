@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import functools
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
@@ -29,7 +28,10 @@ SERVICE_STOPPED = "service_stopped"
 _LEFT_DATA = (data.LEFT_DATA, data.MAY_HAVE_LEFT_DATA)
 #: Not the fault of an operation that brings all services back. A mere suspicion usually means a stale, unused volume.
 _NOT_OWED_BY_ALL = (SERVICE_MISSING, SERVICE_STOPPED, data.MAY_HAVE_LEFT_DATA)
-FINISH_RESTORE = "An unfinished restore_data has stopped it: run quorate.swarm.restore_data again"
+#: Reasons why a problem is no news to the operator.
+AS_BEFORE = "as before this run"
+ACCEPTED = "listed in swarm_accepted_findings"
+FINISH_RESTORE = "An unfinished restore_data has stopped it. Run the same restore_data command again"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -135,7 +137,7 @@ class ApplicationComparison:
             return JudgedProblem(problem, True, "should work after this run")
         earlier = self._problems_before.get(_identity(problem))
         if earlier and not problem.is_worse_than(earlier):
-            return JudgedProblem(problem, False, "as before this run")
+            return JudgedProblem(problem, False, AS_BEFORE)
         if self.before is None or not self._was_seen(self.before, problem):
             return JudgedProblem(problem, False, "not known to have worked before this run")
         if problem.kind in (SERVICE_MISSING, SERVICE_STOPPED):  # no operation removes a service, but a deployment may
@@ -158,7 +160,7 @@ class ApplicationComparison:
     def _excuse(self, kind: str, subject: str, service: str) -> str:
         site: SwarmOptions = self.now.play.shared
         if self.now.accepted.covers(kind, subject):
-            return "listed in swarm_accepted_findings"
+            return ACCEPTED
         if kind in _LEFT_DATA and site.swarm_allow_empty_volumes:
             return "swarm_allow_empty_volumes is set"
         if service in self._parked and not self._running_before.get(service):
@@ -184,7 +186,7 @@ class ApplicationComparison:
         for name in sorted({*self.expected.services, *ran}):
             service = services.get(name)
             if service is None:
-                remedy = "Deploy it again, or recreate it with quorate.swarm.bring_back"
+                remedy = "Deploy it again, or recreate it from a backup with the playbook bring_back"
                 yield Problem(SERVICE_MISSING, name, "the service does not exist", remedy, service=name)
             elif name in restoring:
                 remedy = FINISH_MOVE if name in moving else FINISH_RESTORE
@@ -192,7 +194,7 @@ class ApplicationComparison:
             elif name in self._jobs:
                 continue
             elif service.mode == "replicated" and service.desired == 0 and not self.expected.may_have_no_replicas:
-                remedy = f"Once its data is in place, run: docker service scale {shlex.quote(name)}=REPLICAS"
+                remedy = "Once its data is in place, scale it up again"
                 yield Problem(SERVICE_STOPPED, name, "the service is scaled to 0", remedy, service=name)
 
     @functools.cached_property

@@ -9,9 +9,11 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network, tasks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import (
+    ACCEPTED,
+    AS_BEFORE,
     ApplicationComparison,
     Expected,
     JudgedProblem,
@@ -22,7 +24,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.readers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.stopped_servers import Restart
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.notices import Notice, merged_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity, warning, with_severity
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    Severity,
+    condensed,
+    detail,
+    warning,
+    with_severity,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, PlannerPhase
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, swarms_of
@@ -72,6 +80,8 @@ class ApplicationsPlan(Plan):
     seconds: int = 0
     overlay_seconds: int = 0  #: not 0 if the hosts wait for their overlay networks too
     broken: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the failures, by cluster ID
+    #: By cluster ID, a sentence on the services for the verdict of the operation.
+    summaries: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 def add_application_check(
@@ -129,7 +139,7 @@ def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPla
                 overlay_seconds=seconds if awaits_overlay else 0,
                 lines=_restart_lines(waits.values(), now.values()),
             )
-    plan = ApplicationsPlan(stats=Statistics(), next_step=CHECK_HEALTH)
+    plan = ApplicationsPlan(stats=Statistics())
     for cluster_id in sorted({*before, *now}):
         title = f"Applications of swarm {cluster_id}" if len(now) > 1 else "Applications"
         if cluster_id in comparisons:
@@ -139,7 +149,7 @@ def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPla
         elif cluster_id in now or not _have_moved(before[cluster_id], now.values()):
             _report_unseen(plan, title, cluster_id, before.get(cluster_id), infos)
     if not before and not now:
-        plan.lines.append("Applications: not checked, because no host of this run reported a swarm")
+        plan.lines.append(detail("Applications: not checked, because no host of this run reported a swarm"))
     return plan
 
 
@@ -202,20 +212,25 @@ def _still_unproven(play: Play, comparison: ApplicationComparison) -> list[Task]
 
 
 def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[JudgedProblem]) -> None:
+    """Report the problems of one swarm. What was checked is a detail."""
     cluster_id = seen.swarm.cluster_id
     unchecked = not_checked(seen)
-    count = len(seen.swarm.view.facts.services or ())
-    summary = f"{count} service{'s' * (count != 1)} checked, {len(judged) or 'no'} problem{'s' * (len(judged) != 1)}"
+    services = {service.name for service in seen.swarm.view.facts.services or ()}
+    findings = {(judgement.problem.kind, judgement.problem.service) for judgement in judged}
+    problems = counted(len(findings), "problem") if findings else "no problems"
+    summary = f"{title}: {counted(len(services), 'service')} checked, {problems}"
     if unchecked:
         summary += f"; data, ports and networks were not checked on {abridged(unchecked, _MOST_NAMES)}"
-    plan.lines.append(f"{title}: {summary}")
+    plan.lines.append(detail(summary))
     plan.lines += [warning(f"{sentence}.") for sentence in tasks.unconfirmed(seen)]
-    plan.lines += network.not_checked(seen)
+    plan.lines += map(detail, network.not_checked(seen))
     plan.stats.not_checked.extend(unchecked)
-    warnings = []
+    if services:
+        troubled = {judgement.problem.service for judgement in judged if judgement.problem.severity != "info"}
+        affected = len(services & troubled) or "none"
+        plan.summaries[cluster_id] = f"{counted(len(services), 'service')} checked, {affected} with a problem."
     for judgement in judged:
         problem = judgement.problem
-        reason = f" ({judgement.reason})" if judgement.reason else ""
         plan.stats.problems.append(
             Reported(
                 cluster_id,
@@ -228,14 +243,34 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
             )
         )
         if judgement.fails:
-            text = f"{problem.kind} ({problem.subject}): {problem.message}{reason}. {problem.remedy}"
+            text = f"{problem.kind} ({problem.subject}): {_message_of(judgement)}. {problem.remedy}"
             plan.lines.append(with_severity(f"FAILED {text}", Severity.ERROR))
             _fail(plan, cluster_id, text)
-        else:
-            warnings.append(
-                Notice(Severity.WARNING, problem.kind, problem.subject, problem.message + reason, problem.remedy)
-            )
-    plan.lines += merged_lines(warnings)
+    plan.lines += _warning_lines([judgement for judgement in judged if not judgement.fails])
+
+
+def _warning_lines(judged: t.Sequence[JudgedProblem]) -> list[str]:
+    """New problems get a line each, and those from before the run share one. Accepted problems are details."""
+
+    def lines_of(selected: t.Iterable[JudgedProblem]) -> list[str]:
+        return merged_lines(map(_notice_of, selected))
+
+    new = lines_of(judgement for judgement in judged if judgement.reason not in (AS_BEFORE, ACCEPTED))
+    accepted = lines_of(judgement for judgement in judged if judgement.reason == ACCEPTED)
+    old = [judgement for judgement in judged if judgement.reason == AS_BEFORE]
+    old_lines = lines_of(old)
+    kinds = abridged(sorted({judgement.problem.kind for judgement in old}))
+    brief = f"{counted(len(old_lines), 'warning')} from before this run: {kinds}. For details: {CHECK_HEALTH.command}"
+    return [*new, *map(detail, accepted), *condensed(old_lines, brief)]
+
+
+def _notice_of(judgement: JudgedProblem) -> Notice:
+    problem = judgement.problem
+    return Notice(Severity.WARNING, problem.kind, problem.subject, _message_of(judgement), problem.remedy)
+
+
+def _message_of(judgement: JudgedProblem) -> str:
+    return judgement.problem.message + (f" ({judgement.reason})" if judgement.reason else "")
 
 
 def _report_unseen(
@@ -247,7 +282,7 @@ def _report_unseen(
     text = f"{title}: not checked, because no manager of this run could list the tasks{states}"
     plan.stats.not_checked.append(cluster_id)
     if _if_visible(before) and any(info.state == "quorum_lost" for info in own.values()):
-        text += ". The swarm had a quorum before this run. Run quorate.swarm.health"
+        text += f". The swarm had a quorum before this run. To find the cause: {CHECK_HEALTH.command}"
         _fail(plan, cluster_id, text)
     plan.lines.append(text)
 

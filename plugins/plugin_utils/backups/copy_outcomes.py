@@ -36,6 +36,16 @@ def other_series_of_copies(play: Play, host: str) -> dict[str, dict[str, int]]:
     }
 
 
+def removed_copies(play: Play, host: str) -> dict[str, list[str]]:
+    """Return the older archives that retention has removed, by destination."""
+    made = play.outcome("copies_made", ArchiveCopyResult, host).items
+    return {
+        destination.target: outcome.value.removed or []
+        for destination, outcome in zip(copy_plan(play), made)
+        if outcome.value
+    }
+
+
 def retention_notes(other_series: t.Iterable[tuple[str, t.Mapping[str, int]]]) -> list[str]:
     """The lines of a report on the archives that retention has left alone in each place."""
     lines = [f"{place}: {describe_other_series(series)}" for place, series in other_series]
@@ -53,7 +63,7 @@ def _result(play: Play, host: str, archive: str, destination: CopyDestination) -
     if cause := _failure_cause(play, host, destination):
         problem = (
             f"Could not copy {name} to {destination.target}: {cause}. It is kept as {archive} on {host}; "
-            f"correct the cause, and run quorate.swarm.copy_archive with copy_archive_host={host}."
+            f"correct the cause, and run: ansible-playbook quorate.swarm.copy_archive -e copy_archive_host={host}"
         )
     directory = parse_copy_entry(play.shared.swarm_copies[destination.place]).get("directory")
     if not directory:

@@ -160,8 +160,8 @@ def _refusal(candidate: _BackupCandidate, leader: str, *, has_peer: bool) -> str
     if candidate.info.unstartable:
         return f"the engine of {candidate.host} would not start again: {candidate.info.unstartable}"
     if candidate.leads_others and leader == "refuse":
-        return f"{candidate.host} is the leader; to stop it, set backup_leader to step_down or stop"
+        return f"{candidate.host} is the leader. To let it step down first, add -e backup_leader=step_down"
     if candidate.leads_others and leader == "step_down" and not has_peer:
         return f"{candidate.host} is the leader, and no other manager of its swarm is there to promote it again"
     refusal = candidate.impact.refusal(f"stop {candidate.host}", prefix=SITE_PREFIX)
-    return f"{refusal} A hot backup stops nothing: backup_method=hot" if refusal else ""
+    return f"{refusal} For a hot backup, which stops nothing, add -e backup_method=hot" if refusal else ""

@@ -19,10 +19,16 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rot
     RotateUnlockKeyOptions,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, NO_ANSWER, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of, swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
-STORE_KEY = "ansible-playbook quorate.swarm.rotate_unlock_key -e rotate_unlock_key_policy=never"
+ROTATE_KEY = "ansible-playbook quorate.swarm.rotate_unlock_key"
+STORE_KEY = f"{ROTATE_KEY} -e rotate_unlock_key_policy=never"
+SET_ESCROW = (
+    "In the inventory, set swarm_escrow_file to the path of a new file on the controller, and give the run a vault "
+    "password, which encrypts it. For a secrets manager, set swarm_escrow_program instead"
+)
 _NO_RESULT = Outcome(UnlockKeyResult, NO_ANSWER)
 
 
@@ -37,6 +43,7 @@ class Rotation:
     current: str | None = None  #: None if autolock is off
     older: list[str] = dataclasses.field(default_factory=list)  #: the other keys that are not retired
     created: str | None = None  #: when the key before this run was created; None if it was not in the escrow
+    was_requested: bool = False  #: whether a manager was asked to change the key
     change_error: str = ""  #: why the task that changed the key failed nevertheless
 
     def record_escrow(self, entries: t.Iterable[EscrowEntry]) -> None:
@@ -69,17 +76,47 @@ class Rotation:
         """Describe the key files and the older keys after a successful run."""
         if check:
             return "nothing was changed"
-        state = f"opens with {self.current} alone" if self.current else "is not sealed"
+        state = f"opens only with {self.current}" if self.current else "is not encrypted"
         verified = f"the key file of {', '.join(self.hosts)} {state}"
-        older = " and ".join(self.older)
-        if not self.missing:
-            return f"{verified}; {older} retired" if older else verified
+        if self.missing:
+            return prefixed(f"{verified}; ", warning(self.describe_absence()))
+        return f"{verified}; {' and '.join(self.older)} retired" if self.older else verified
+
+    def describe_absence(self) -> str:
+        """Say what the managers need that did not take part."""
         absence = f"{', '.join(self.missing)} did not take part"
-        if older:
-            absence += f", and may need {older} from the escrow to come back; run this again afterwards"
+        if self.older:
+            absence += (
+                f", and may need {' and '.join(self.older)} from the escrow to come back; run this again afterwards"
+            )
         if any(info.state == "locked" for info in self.swarm.infos.values()):
             absence += ". To unlock: ansible-playbook quorate.swarm.unlock"
-        return prefixed(f"{verified}; ", warning(absence))
+        return absence
+
+    def verdict(self, *, check: bool) -> str:
+        """Say what has become of the key, and which managers use it."""
+        swarm = f"swarm {self.swarm.cluster_id}"
+        verb = "would be" if check else "was"
+        if self.change == "rotate":
+            sentence = f"The unlock key of {swarm} {verb} rotated from {self.previous}"
+            sentence += "" if check else f" to {self.current}"
+        elif self.change == "enable":
+            sentence = f"Autolock {verb} switched on for {swarm}"
+            sentence += "" if check else f", with the unlock key {self.current}"
+        elif self.change == "disable":
+            sentence = f"Autolock {verb} switched off for {swarm}"
+        elif self.problem:
+            return f"The unlock key of {swarm} {'MAY have changed' if self.was_requested else 'was NOT changed'}."
+        elif self.current:
+            sentence = f"The unlock key of {swarm} is still {self.current}"
+            sentence += "" if check else ", and is in the escrow"
+        else:
+            return f"Autolock is off for {swarm}, so there is no unlock key to rotate."
+        if self.problem:
+            return f"{sentence}, but the run has FAILED."
+        if check or not self.current:
+            return f"{sentence}."
+        return f"{sentence}. It was tested on {', '.join(self.hosts)}."
 
 
 def new_rotations(infos: HostInfos, options_of: t.Callable[[Swarm], RotateUnlockKeyOptions]) -> list[Rotation]:
@@ -97,7 +134,7 @@ def new_rotations(infos: HostInfos, options_of: t.Callable[[Swarm], RotateUnlock
 def require_escrow(play: Play, attempted: str) -> None:
     """Raise Refused unless an escrow can take a new key."""
     if not play.has_escrow:
-        raise Refused(attempted, "there is no escrow to store the key", "Set swarm_escrow_file or swarm_escrow_program")
+        raise Refused(attempted, "there is no escrow to store the key", SET_ESCROW)
     if play.escrow_refusal:
         raise play.escrow_refusal
 
@@ -137,9 +174,9 @@ def verification_failures(
             reasons.append(f"{host}: its engine reports a different key, {result.unlock_key_fingerprint}")
         elif not result.key_file.proven:
             opened_by = ", ".join(result.key_file.opened_by) or "no key that was tried"
-            state = f"opens with {opened_by}" if result.key_file.sealed else "is not sealed"
-            expected = f"not with {current} alone" if current else "though autolock is off"
-            reasons.append(f"{host}: its key file {state}, {expected}")
+            state = f"opens with {opened_by}" if result.key_file.sealed else "is not encrypted"
+            expected = f"only {current} should open it" if current else "autolock is off"
+            reasons.append(f"{host}: its key file {state}, although {expected}")
     return reasons
 
 
@@ -158,6 +195,7 @@ def _select_managers(rotation: Rotation, options: RotateUnlockKeyOptions) -> str
     nodes = managers_of(swarm.view.nodes)
     hosts = hosts_of(swarm.infos, nodes)
     problems = []
+    unlisted = []
     remedy = "Include it in the play, or bring it back if it is down"
     for node in nodes:
         host = hosts.get(node.id, "")
@@ -167,21 +205,22 @@ def _select_managers(rotation: Rotation, options: RotateUnlockKeyOptions) -> str
             continue
         rotation.missing.append(node.name)
         if {node.id, node.hostname, *node.places, *info.aliases}.isdisjoint(options.missing_managers):
+            unlisted.append(host or node.id)
             if not host and voter_in_place_of(node, nodes):
                 problems.append(f"manager {node.name}: another manager answers at its raft address")
-                remedy = "Run quorate.swarm.health, which prints how to remove a stale entry"
+                remedy = f"To see how to remove that stale entry, run: {CHECK_HEALTH.command}"
                 continue
             reason = "the swarm reports it as unreachable" if info.state == "manager" else info.why
             problems.append(f"manager {node.name}: {reason if host else 'it is not a host of this play'}")
-            if host:
-                remedy = "Bring it back or unlock it first"
+            if info.state == "locked":
+                remedy = "Unlock it first: ansible-playbook quorate.swarm.unlock"
+            elif host:
+                remedy = "Bring it back first"
     rotation.hosts.sort()
     if not problems or not _may_change_key(options, swarm):
         return ""
-    return (
-        f"{'; '.join(problems)}. {remedy}. To rotate without it, name it in "
-        "rotate_unlock_key_missing_managers; its old key then stays marked as needed"
-    )
+    option = as_options({"rotate_unlock_key_missing_managers": ",".join([*options.missing_managers, *unlisted])})
+    return f"{'; '.join(problems)}. {remedy}. To rotate without it, which leaves it with the old key, add {option}"
 
 
 def _record_initial_key(rotation: Rotation, play: Play) -> str:
@@ -197,7 +236,7 @@ def _record_initial_key(rotation: Rotation, play: Play) -> str:
     if failures:
         return f"nothing was changed: {'; '.join(failures)}"
     if outcome.value.escrow is None:
-        return f"nothing was changed: {host}: no escrow is configured for this host. Set swarm_escrow_file or swarm_escrow_program"
+        return f"nothing was changed: {host}: no escrow is configured for this host. {SET_ESCROW}"
     rotation.record_escrow(outcome.value.escrow)
     return ""
 
@@ -206,6 +245,7 @@ def _record_change(rotation: Rotation, play: Play) -> str:
     outcome = play.outcomes("made", UnlockKeyResult).get(str(rotation.swarm.host))
     if outcome is None:
         return ""
+    rotation.was_requested = outcome.error != "refused"
     result = if_returned(outcome, UnlockKeyResult)  # also complete if only the write to the escrow failed
     if result and result.change:
         rotation.record_change(result.change, result.unlock_key_fingerprint)

@@ -8,7 +8,6 @@ written, and never by two runs at once.
 from __future__ import annotations
 
 import contextlib
-import difflib
 import fcntl
 import os
 import time
@@ -41,10 +40,9 @@ class VaultFile:
         """Warn of what may be a mistyped path. It is no error, because the first key creates the file."""
         if os.path.exists(self.path):
             return
+        hint = "The first key will create it."
         try:
-            names = [name for name in os.listdir(self.path.parent) if not name.endswith((".lock", ".partial"))]
-            similar = difflib.get_close_matches(self.path.name, names, n=1)
-            hint = f"Did you mean {self.path.with_name(similar[0])}?" if similar else "The first key will create it."
+            os.listdir(self.path.parent)
         except FileNotFoundError:
             hint = "Its directory does not exist either."
         except OSError:

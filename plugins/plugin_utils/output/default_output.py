@@ -16,6 +16,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, Part
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.said import is_said
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.screen import COLORS, Screen, Tone
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity
@@ -37,12 +38,17 @@ class DefaultOutput:
     def show(self, digest: Digest, *, verdict_follows: bool) -> None:
         """Print a plan or a report. Its ending is kept for print_verdict(), or else printed at once."""
         self._screen.learn(digest)
-        self._screen.show(digest.parts)
+        if digest.full_lines:
+            for line in digest.full_lines:
+                self._screen.say(line, verbatim=True)
+        else:
+            self._screen.show(digest.parts)
         if verdict_follows:
             with _kept_file().open("a", encoding="utf-8") as file:
-                print(json.dumps(encode(dataclasses.replace(digest, parts=[]))), file=file)
+                print(json.dumps(encode(dataclasses.replace(digest, parts=[], full_lines=[]))), file=file)
         else:
-            self._print_ending([digest], repeats_errors=False)
+            problems = [] if digest.full_lines else digest.problems
+            self._print_ending([dataclasses.replace(digest, problems=problems)], repeats_errors=False)
 
     def print_verdict(self, *, check_mode: bool) -> None:
         """Print what show() has kept, and forget it."""
@@ -77,7 +83,7 @@ class DefaultOutput:
                 next_step = digest.next_step
         problems += [part for digest in digests for part in digest.closing_warnings]
         said = [part.text for part in problems]
-        unsaid = [line for line in dict.fromkeys(errors) if not any(line in text for text in said)]
+        unsaid = [line for line in dict.fromkeys(errors) if not is_said(line, said)]
         if unsaid and repeats_errors:
             problems.append(Part("ERROR: " + "\n".join(unsaid), severity=Severity.ERROR))
         self._screen.show_problems(problems)

@@ -49,6 +49,8 @@ class Digest:
     #: The lines of the error with which the run fails. The summary callback takes them from the failed task instead.
     errors: list[str] = dataclasses.field(default_factory=list)
     awaits_confirmation: bool = False
+    #: With -v, the plan or the report as one text, in which the problems have kept their places.
+    full_lines: list[str] = dataclasses.field(default_factory=list)
     node_names: list[list[str]] = dataclasses.field(default_factory=list)  #: pairs of host name and inventory name
     services: list[str] = dataclasses.field(default_factory=list)  #: their names, which must not be taken for nodes
     swarms: list[str] = dataclasses.field(default_factory=list)  #: the cluster IDs of the hosts
@@ -96,6 +98,8 @@ def digest_of(plan: Plan, names: Digest, heading: str, complete: t.Callable[[str
         digest.parts.append(Part(finish(heading)))
     if plan.intent and heading and printable(plan.intent) not in heading:
         digest.parts.append(Part(f"  {finish(plan.intent)}"))
+    if is_verbose:
+        digest.full_lines = [*(part.text for part in digest.parts), *(f"  {finish(line)}" for line in plan.lines)]
     is_report = not plan.intent and (plan.stats is not None or bool(plan.failures or plan.verdict))
     if is_report:
         digest.errors = [finish(line) for line in plan.failures]

@@ -8,9 +8,10 @@ from __future__ import annotations
 import re
 
 _REGULAR = """
-    add apply archive back boot change check clean complete copy create decrypt demote download drain fetch force
-    install issue join mark move open power-cycle prepare promote pull rebalance reboot reconnect record release remove
-    rename renew repair replace restart restore return rotate start store test unlock update upgrade upload verify wait
+    add apply archive back boot change check clean complete copy create decrypt demote download drain fetch force free
+    heal install issue join mark merge move open power-cycle prepare promote pull rebalance reboot reconnect record
+    release remove rename renew repair replace restart restore return rotate start store test unlock update upgrade
+    upload verify wait
 """.split()
 _IRREGULAR = {
     "bring": "brought",

@@ -9,10 +9,12 @@ import dataclasses
 import re
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
-from ansible_collections.quorate.swarm.plugins.module_utils.severity import severities_entry
+from ansible_collections.quorate.swarm.plugins.module_utils.severity import Severity, severities_entry, severity_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 CHECKS_PASSED = "All checks passed."
+#: The plan goes on without a swarm or a host.
+SOME_CHECKS_FAILED = "Some checks have FAILED."
 #: Key in the result of a task that fails only because the operation is not confirmed.
 CONFIRMATION_REQUIRED = "confirmation_required"
 #: Key in the result of a failed task: the numbers of the lines of its message that were printed as part of the report.
@@ -38,7 +40,8 @@ def present(operation: str, plan: Plan, play: Play) -> Presentation:
     elif intent and play.check:
         heading = "Plan (check mode):"
     elif intent and play.needs_confirmation:
-        verdict = " ".join(result["failures"]) or CHECKS_PASSED
+        skips = any(severity_of(line) is Severity.ERROR for line in plan.lines)
+        verdict = " ".join(result["failures"]) or (SOME_CHECKS_FAILED if skips else CHECKS_PASSED)
         message = f"{verdict} Checked, and nothing changed. {intent} Set {operation}_confirmed to true to do it."
         heading = f"{verdict} The plan needs your confirmation:"
         result = {"failed": True, "msg": message, CONFIRMATION_REQUIRED: not plan.failures}

@@ -14,14 +14,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import abrid
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, Part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.past_tense import in_past_tense
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.said import is_said, normalized
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.screen import Screen, Tone
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import Severity
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NextStep
 
 #: Seconds between two lines about the same wait, and for which a report's problems may wait for the end of the run.
 REMINDER_INTERVAL = 60
-#: What a report may leave out when it quotes an error.
-_LEAD_IN = re.compile(r"^(Task failed: |(Module|Action) failed: |Could not [^:]*: |swarm \w+: )+")
 #: What Ansible puts before the error of ssh.
 _SSH_LEAD_IN = re.compile(r"^(Task failed: )?(.*? (over|via) ssh: (?=\S))?")
 
@@ -134,12 +133,22 @@ class Progress:
 
     def print_result(self) -> None:
         """Print the verdict and the problems that were kept for the end."""
-        for line in self._verdict:
-            self._screen.say(line)
-        self._verdict = []
+        self._print_verdict()
         self._keep(self._closing_warnings)
         self._closing_warnings = []
         self._print_problems()
+
+    def _print_verdict(self) -> None:
+        for line in self._verdict:
+            self._screen.say(line)
+        self._verdict = []
+
+    def _print_notes(self) -> None:
+        """Print the errors after which a role went on, unless a report or the last error has them."""
+        last_errors = [failure.message for step in self.steps.values() for failure in step.failures]
+        for failure, hosts in self._deferred.items():
+            if not is_said(failure.message, [*self._reported, *last_errors]):
+                self._print_failure(failure, hosts)
 
     def _keep(self, problems: t.Iterable[Part]) -> None:
         if not self._problems:
@@ -152,7 +161,7 @@ class Progress:
 
     def note_reported(self, lines: t.Iterable[str]) -> None:
         """Note lines that a plan has printed, so that an error in them is not repeated."""
-        self._reported += map(_normalized, lines)
+        self._reported += lines
 
     def fail(
         self, step: RunningTask, host: str, message: str, *, ignored: bool = False, unreachable: bool = False
@@ -193,14 +202,13 @@ class Progress:
             self._print_with_time(f"Failed.{errors}", Tone.ERROR)
         else:
             self._print_with_time(f"Finished{' in check mode' if check_mode else ''}.{errors or warnings}", Tone.GOOD)
+        self._print_verdict()
+        self._print_notes()
         self.print_result()
         for step in self.steps.values():
             self._print_failures(step)
         self.steps.clear()
         self._print_problems()
-        for failure, hosts in self._deferred.items():
-            if not self._is_reported(failure.message):
-                self._print_failure(failure, hosts)
         if self._next_step and (is_waiting or not (failed or check_mode)):
             self._screen.suggest(self._next_step)
 
@@ -220,7 +228,9 @@ class Progress:
             if failure.handling is Handling.FATAL:
                 self._has_errors = True
             if step.is_ours and step.is_silent:  # a verdict on the whole run: its task and host mean nothing
-                lines = [self._shortened(line) for line in failure.message.splitlines() if not self._is_reported(line)]
+                lines = [
+                    self._shortened(line) for line in failure.message.splitlines() if not is_said(line, self._reported)
+                ]
                 if lines:
                     self._keep([Part("ERROR: " + "\n".join(lines), severity=Severity.ERROR)])
             else:
@@ -231,7 +241,7 @@ class Progress:
     def _print_failure(self, failure: Failure, hosts: t.Collection[str]) -> None:
         tone = Tone.ERROR if failure.handling is Handling.FATAL else Tone.NOTICE
         self._screen.errors += failure.handling is Handling.FATAL
-        self._causes.append(_normalized(failure.message.partition("\n")[0]))
+        self._causes.append(normalized(failure.message.partition("\n")[0]))
         names = ", ".join(sorted(set(hosts)))
         if failure.is_unreachable and failure.handling is Handling.DEFERRED:  # usual in a recovery
             verb = "was" if len(set(hosts)) == 1 else "were"
@@ -242,23 +252,15 @@ class Progress:
 
     def _shortened(self, line: str) -> str:
         """A line of a report, without the error at its end if that was printed when it happened."""
-        text = _normalized(line)
+        text = normalized(line)
         for cause in self._causes:
             if text.endswith(f": {cause}"):
                 return text.removesuffix(f": {cause}") + " (see above)."
         return line
 
-    def _is_reported(self, message: str) -> bool:
-        cause = _LEAD_IN.sub("", _normalized(message))
-        return any(cause in line for line in self._reported)
-
     def _print_with_time(self, text: str, tone: Tone = Tone.PLAIN) -> None:
         minutes, seconds = divmod(int(self._clock() - self._began), 60)
         self._screen.say(f"[{minutes:02}:{seconds:02}] {printable(text)}", tone, verbatim=tone is not Tone.PLAIN)
-
-
-def _normalized(text: str) -> str:
-    return " ".join(printable(text).split()).rstrip(". ")
 
 
 def _listed(hosts: t.Iterable[str]) -> str:

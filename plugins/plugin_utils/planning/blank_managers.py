@@ -38,7 +38,7 @@ def blank_managers(play: Play) -> dict[str, str]:
         if variable := play.settings.find_unshared(host, [swarm.infos for swarm in swarms]):
             problems[host] = (
                 f"its swarm is missing: it is in no swarm, and no swarm that was found has its {variable}. "
-                "Run quorate.swarm.restore, or take the host out of the managers' group until it has a swarm"
+                "Restore that swarm, or take the host out of the managers' group until it has one"
             )
     return problems
 

@@ -27,7 +27,7 @@ _BECOME_PASSWORD = re.compile(r"(Missing|Incorrect) \w+ password|sudo: a passwor
 _NO_SPACE = re.compile(r"No space left on device|No usable temporary directory")
 FREE_SPACE_SAFELY = (
     "To free space safely, run journalctl --vacuum-size=100M and docker builder prune, and truncate large *-json.log files. "
-    "If worker/tasks.db is huge, run quorate.swarm.repair. "
+    "If worker/tasks.db is huge, run: ansible-playbook quorate.swarm.repair. "
     "Do not prune volumes or images, which may be the only copies, and delete nothing in the swarm's state directory"
 )
 _STATE_DESCRIPTIONS = {

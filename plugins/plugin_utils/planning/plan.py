@@ -84,6 +84,7 @@ class Play:
     escrow_refusal: Refused | None = None  #: why the escrow cannot take a new key, although it can be read
     command: str = ""  #: repeats this run; empty if that would show a secret
     is_verbose: bool = False  #: whether the run has -v
+    is_step: bool = False  #: whether the operation is a step of another one, whose command the user has typed
     settings: PlaySettings | None = None  #: those of each host; without them, all hosts have `options`
     chosen: SwarmSettings | None = None  #: where `options` come from
 

@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 #: States of a manager that knows no leader.
 LEADERLESS = ("pending", "quorum_lost", "unsettled")
 #: The remedy when no manager has a quorum.
-RECOVER = "If the quorum is lost, run quorate.swarm.recover_quorum first"
+RECOVER = "If the quorum is lost, first run: ansible-playbook quorate.swarm.recover_quorum"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -104,7 +104,7 @@ def strays(infos: HostInfos, swarms: t.Iterable[Swarm]) -> dict[str, str]:
         if info.state in ("worker", "inactive"):
             problems[host] = ""
         else:
-            problems[host] = f"{info.why}, and no swarm that was found knows it"
+            problems[host] = f"{info.why}. If it belongs to another swarm, this run has missed that swarm"
     return problems
 
 

@@ -39,13 +39,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results impo
     SwarmBackup,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import facts_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.verdict import backup_verdict
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile, backup_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import with_brief
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, failed, prefixed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup import BackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import LIST_BACKUPS, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import report_swarms
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays, swarms_of
@@ -92,7 +93,8 @@ def plan(play: Play) -> BackupPlan:
             result.copies[swarm.host] = copies
         if choice.peer:
             result.handovers.append(Handover(swarm.host, swarm.view.node_id, choice.peer, list(choice.shared)))
-        result.lines += [_announcement(choice), *choice.impact]
+        announced = [_announcement(choice), *choice.impact]
+        result.lines += announced if play.check else map(detail, announced)
     return result
 
 
@@ -136,7 +138,9 @@ def _managers(play: Play) -> HostInfos:
             )
     wanted = play.options_for(BackupOptions).cluster_id
     if not swarms_of(selected):
-        raise Refused(f"back up swarm {wanted}", "no host of this play belongs to it", "Correct backup_cluster_id")
+        raise Refused(
+            f"back up swarm {wanted}", "no host of this play belongs to it", "Correct or remove backup_cluster_id"
+        )
     return selected
 
 
@@ -184,43 +188,53 @@ def report(play: Play) -> BackupReport:
     copies = {backup.archive: copy_results(plays[host], host, backup.archive) for host, backup in backups.items()}
     summary = report_swarms(infos, swarms, outcomes, lambda backup: describe_backup(backup, copies[backup.archive]))
     result = BackupReport(lines=summary.lines, failures=summary.failures, good=False, swarms=[], retry=[])
-    for swarm, line in zip(swarms, summary.lines):
+    checked = _checked_applications(play, choices)
+    for number, (choice, line) in enumerate(zip(choices, summary.lines)):
+        swarm = choice.swarm
         backup = backups.get(swarm.host or "")
         if swarm.problem or backup is None:
             problem = line.partition(": FAILED: ")[2]
             result.swarms.append(SwarmBackup(swarm.cluster_id, swarm.host, good=False, problem=problem))
             result.retry += swarm.infos
+            result.verdict.append(f"Swarm {swarm.cluster_id} {'would NOT be' if play.check else 'was NOT'} backed up.")
             continue
-        entry = swarm_backup(swarm, backup, copies[backup.archive])
+        own_copies = copies[backup.archive]
+        entry = swarm_backup(swarm, backup, own_copies)
         result.swarms.append(entry)
-        result.add_metrics(play.for_hosts(swarm.infos).shared, _metrics(backup, copies[backup.archive]))
-        if not entry.good:
-            result.failures.append(line)
-    result.lines = [line if line in result.failures else _in_parts(line) for line in result.lines]
+        result.add_metrics(play.for_hosts(swarm.infos).shared, _metrics(backup, own_copies))
+        if entry.problem:
+            result.failures.append(prefixed(f"swarm {swarm.cluster_id} on {swarm.host}: ", failed(entry.problem)))
+        if play.check:
+            result.verdict.append(f"Swarm {swarm.cluster_id} would be backed up on {swarm.host} ({choice.method}).")
+        else:
+            result.lines[number] = detail(line)
+            services = checked.summaries.get(swarm.cluster_id, "")
+            result.verdict += backup_verdict(plays[str(swarm.host)], choice, backup, own_copies, services)
     result.lines += retention_notes(_other_series(plays, backups))
-    result.lines += [
-        line for host, backup in backups.items() for line in unlock_key_lines(plays[host], backup.manifest)
-    ]
-    if not play.check:
-        result.lines += dict.fromkeys(
-            line for host in backups for line in archive_copy_lines(plays[host], copy_plan(plays[host]))
-        )
+    result.lines += map(detail, _restore_needs(plays, backups))
     result.retry += [host for host, problem in strays(infos, swarms).items() if problem]
     report_blank_managers(result, play, _without_named_swarm(play))
-    _add_verdicts(result, play, choices)
+    _add_failures(result, play, choices, checked)
     result.good = not result.failures
-    result.next_step = LIST_BACKUPS
-    if not play.check:
-        result.verdict = [
-            f"swarm {swarm_result.cluster_id}: backed up on {swarm_result.host}"
-            for swarm_result in result.swarms
-            if swarm_result.good
-        ]
     result.stats = BackupStats(result.good, result.swarms, result.retry)
-    if result.retry and set(result.retry) != set(infos):
+    if result.retry and set(result.retry) != set(infos) and not play.is_step:
         limit = ",".join(result.retry)
-        result.failures.append(f"To back up these swarms only, run the same command with --limit '{limit}'")
+        result.failures.append(f"To repeat only what has failed, run the same command with --limit '{limit}'")
     return result
+
+
+def _restore_needs(plays: t.Mapping[str, Play], backups: t.Mapping[str, BackupResult]) -> list[str]:
+    """Name the keys and passwords that a restore needs."""
+    lines = [line for host, backup in backups.items() for line in unlock_key_lines(plays[host], backup.manifest)]
+    copied = [plays[host] for host in backups if not plays[host].check]
+    return [*lines, *dict.fromkeys(line for own in copied for line in archive_copy_lines(own, copy_plan(own)))]
+
+
+def _checked_applications(play: Play, choices: t.Sequence[ManagerChoice]) -> ApplicationsPlan:
+    """Return the check of the applications. Without a cold backup, a registered one is that of an earlier role."""
+    is_cold = any(choice.method == "cold" for choice in choices)
+    checked = play.outcome("applications", ApplicationsPlan).value if is_cold else None
+    return checked or ApplicationsPlan()
 
 
 def _without_named_swarm(play: Play) -> list[str]:
@@ -230,23 +244,16 @@ def _without_named_swarm(play: Play) -> list[str]:
     return [host for host in inactive if play.for_host(host).options_for(BackupOptions).cluster_id not in found]
 
 
-def _add_verdicts(result: BackupReport, play: Play, choices: t.Sequence[ManagerChoice]) -> None:
+def _add_failures(
+    result: BackupReport, play: Play, choices: t.Sequence[ManagerChoice], checked: ApplicationsPlan
+) -> None:
     """Add the failures of backup_hosts and of the applications, and name the hosts of the swarms that have none."""
     hosts = list(_managers(play)) or play.hosts  # a swarm that backup_cluster_id leaves out names none
     named = dict.fromkeys(name for host in hosts for name in play.for_host(host).options_for(BackupOptions).hosts)
     unusable = list(_unusable_named_hosts(list(named), play.infos, [choice.swarm for choice in choices]))
-    checked = ApplicationsPlan()
-    if any(choice.method == "cold" for choice in choices):  # else the verdict is that of an earlier role
-        checked = play.outcome("applications", ApplicationsPlan).value or checked
     result.failures += [*unusable, *checked.failures]
     good = {swarm.cluster_id for swarm in result.swarms if swarm.good and not unusable}.difference(checked.broken)
     result.good_hosts = [host for swarm in swarms_of(play.infos) if swarm.cluster_id in good for host in swarm.infos]
-
-
-def _in_parts(line: str) -> str:
-    """The path of an archive fills a line of the summary, so its details start the next one."""
-    place, separator, details = line.partition(".tar.gz (")
-    return with_brief(line, f"{place}.tar.gz", f"    ({details}") if separator else line
 
 
 def _other_series(
@@ -321,7 +328,7 @@ def describe_backup(backup: BackupResult, copies: t.Sequence[CopyResult]) -> str
     if copied := [copy.target for copy in copies if not copy.problem]:
         parts.append(f"copied to {' and '.join(copied)}")
     if backup.removed:
-        parts.append(f"{len(backup.removed)} older removed")
+        parts.append(f"{len(backup.removed)} older removed on the manager")
     line = ", ".join(parts)
     problem = _copy_problems(copies)
     return f"{line}; FAILED afterwards: {problem}" if problem else line

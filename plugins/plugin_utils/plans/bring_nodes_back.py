@@ -28,11 +28,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_re
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.network import KEYS_DIFFER, PEER_MISSING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
+    ApplicationsPlan,
+    add_application_check,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import is_cut_off, manager_addresses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bring_nodes_back import (
     BringNodesBackOptions,
 )
@@ -75,9 +79,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import (
     REJOIN_OPTIONAL,
     REJOIN_REQUIRED,
+    final_view,
     report_rejoins,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, recovery_verdict
 
 
 def _subject(play: Play) -> list[str]:
@@ -177,14 +182,14 @@ def _add_removals(plan: ManagersPlan, play: Play, view: HostInfo) -> None:
         if may_join_later and (node.labels or node.availability != "active" or _is_constrained_to(workloads, node)):
             plan.lines.append(
                 f"Will keep the entry of {node.name}, so that a later join gets its labels, availability and services. "
-                "If no host will replace it, use quorate.swarm.remove_node"
+                f"If no host will replace it, run: ansible-playbook quorate.swarm.remove_node -e remove_node_node={node.id}"
             )
             continue
         impact = joining.impact_on_unparked(workloads, [node.id], Event.DRAIN)
         if refusal := impact.refusal(f"remove the entry of {node.name}", prefix=SITE_PREFIX):
-            plan.lines.append(str(refusal))
+            plan.lines.append(warning(str(refusal)))
         else:
-            plan.lines += [*impact.lines(), *reruns_after_removal(workloads, [node.id])]
+            plan.lines += [*impact.with_idle_nodes([node.id]).lines(), *reruns_after_removal(workloads, [node.id])]
             gone.append(node)
     plan.lines += [f"Will remove the entry of {node.name}, which is no longer a manager" for node in gone]
     plan.gone = node_changes.node_refs(gone)
@@ -383,13 +388,25 @@ def send_back(play: Play) -> SendBackPlan:
 
 @PLANNER.phase(
     required=[*REJOIN_REQUIRED, "__bring_nodes_back_send_back", "__bring_nodes_back_sent_back"],
-    optional=REJOIN_OPTIONAL,
+    optional=[*REJOIN_OPTIONAL, "__swarm_applications"],
 )
 def report(play: Play) -> Plan:
     """The report of the role bring_nodes_back itself."""
     plan = report_rejoins(play, Baseline.from_variable(play.options_for(BringNodesBackOptions).before))
     sent = send_back_report(play)
-    return Plan(lines=[*plan.lines, *sent.lines], failures=[*plan.failures, *sent.failures])
+    result = Plan(lines=[*plan.lines, *sent.lines], failures=[*plan.failures, *sent.failures])
+    if not play.check:
+        cluster_id = play.required("managers", ManagersPlan).through.cluster_id
+        checked = play.outcome("applications", ApplicationsPlan).value or ApplicationsPlan()
+        joined = [host for host, outcome in play.outcomes("joined", MemberResult).items() if outcome.value]
+        result.verdict = recovery_verdict(
+            cluster_id,
+            f"was joined by {', '.join(joined)}" if joined else "was joined by no further host",
+            final_view(play),
+            is_good=not result.failures and not checked.failures,
+            services=checked.summaries.get(cluster_id, ""),
+        )
+    return result
 
 
 def expected_applications(play: Play) -> Expected:
@@ -421,14 +438,19 @@ def _target_swarm(play: Play, *, with_quorum: bool = True) -> Swarm:
     if not swarms and (usable := [swarm.host for swarm in swarms_of(play.everybody()) if swarm.host]):
         info = play.everybody().get(wanted)
         cause = f"bring_nodes_back_host is {wanted}, but {info.why if info else 'it is not a host of this run'}"
-        raise Refused(attempted, cause, f"Set it to a manager of the target swarm: {' or '.join(usable)}")
+        raise Refused(attempted, cause, _name_manager(usable))
     if not found:
         cause = f"no manager has a quorum ({describe_states(play.latest('swarm_managers_group'))})"
-        raise Refused(attempted, cause, "Recover it with quorate.swarm.recover_quorum, or restore a backup")
+        raise Refused(attempted, cause, "Recover the quorum first: ansible-playbook quorate.swarm.recover_quorum")
     if len(found) > 1:
         named = "; ".join(f"{swarm.cluster_id}: {', '.join(swarm.infos)}" for swarm in found)
-        remedy = "Set bring_nodes_back_host to a manager of the target swarm"
+        remedy = _name_manager(swarm.host or next(iter(swarm.infos)) for swarm in found)
         raise Refused(attempted, f"the hosts are in {len(found)} swarms ({named})", remedy)
     if found[0].host and found[0].problem:
         raise Refused(attempted, found[0].problem)
     return found[0]
+
+
+def _name_manager(hosts: t.Iterable[str]) -> str:
+    choices = " or ".join(f"-e bring_nodes_back_host={host}" for host in hosts)
+    return f"To name the swarm by one of its managers, add {choices}"

@@ -24,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import lacks_raft_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed, detail, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.recover_quorum import RecoverQuorumOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.own_groups import groups_remedy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
@@ -43,6 +43,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_star
     running_managers,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import MAY_RESTART
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.host_plan import host_rows
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import describe_joins, expected_joins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import moved_in_outage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import (
@@ -57,12 +58,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_repo
     report_rejoins,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, recovery_verdict
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
 #: Seconds in which a running election usually ends.
 _ELECTION = 10
 _LOST = "recover_quorum_lost_managers"
-_ONLY_STARTED = "Nothing was changed, apart from starting or unlocking engines"
+_NOT_FORCED = "No new cluster was forced"
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -248,27 +250,28 @@ def plan(play: Play) -> RecoveryPlan:
         return recovery
     _add_survivor(recovery, infos)
     recovery.network = joining.inventory_network(play, recovery.survivor, play.address_of(recovery.survivor))
-    _add_fencing(recovery, play, infos)
+    fence = _add_fencing(recovery, play, infos)
     _require_minority(play, recovery, infos)
     if not play.check:
         recovery.through = recovery.force_on = recovery.survivor
         recovery.finish = sorted({*recovery.finish, *recovery.stop})
+    options = play.options_for(RecoverQuorumOptions)
+    joins = expected_joins(play, recovery.survivor, recovery.cluster_id) if options.join else {}
+    hosts = [*recovery.lines, *describe_joins(joins), MAY_RESTART]
+    recovery.lines = condensed(hosts, *host_rows(play, recovery.survivor, recovery.cluster_id, fence, joins))
     if preview := play.outcome("preview", RecoverResult).value:
         if preview.moved_from:
             recovery.lines.append(
                 f"Will change the address of {recovery.survivor} from {preview.moved_from} to {preview.address}"
             )
         recovery.lines += preview.impact or ()
-    options = play.options_for(RecoverQuorumOptions)
-    if options.join:
-        recovery.lines += describe_joins(expected_joins(play, recovery.survivor, recovery.cluster_id))
     newer_logs = list(_newer_logs(infos))
     recovery.lines += map(warning, newer_logs)
     recovery.intent = " ".join([_intent(recovery, joins=options.join), *newer_logs])
     if not options.force:
         recovery.failures.append(
-            f"No new cluster was forced, because recover_quorum_force is false. {_ONLY_STARTED}. {recovery.intent} "
-            "To do that, run again with recover_quorum_confirmed=true and without recover_quorum_force."
+            f"No new cluster was forced, because recover_quorum_force is false. {recovery.intent} "
+            "To do that, run again without recover_quorum_force."
         )
     return recovery
 
@@ -348,7 +351,7 @@ def _newer_logs(infos: HostInfos) -> t.Iterator[str]:
             )
 
 
-def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
+def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> fencing.Fence:
     """Plan to stop the other survivors. Refuse if any further manager may be running."""
     survivor = infos[recovery.survivor]
     fence = fencing.fence_plan(
@@ -362,9 +365,10 @@ def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
         may_stop=True,
     )
     if fence.reasons:
-        raise Refused(
-            "recover the quorum", f"another manager may be alive. {_ONLY_STARTED}. {fence.refusal(play, _LOST)}"
-        )
+        starts = play.required("wake", WakePlan)
+        unchanged = _NOT_FORCED if starts.start or starts.unlock else "Nothing was changed"
+        cause = f"another manager may be alive. {unchanged}.\n{fence.refusal(play, _LOST)}"
+        raise Refused("recover the quorum", cause)
     _require_startable(infos, fence.running)
     recovery.stop = fence.running
     recovery.lost = fence.lost
@@ -372,6 +376,7 @@ def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> None:
     recovery.skip_start = [host for host in recovery.skip_start if host not in fence.running]
     recovery.lines += [f"{host}: no manager of this swarm runs there" for host in fence.stopped]
     recovery.restart_after = fencing.restart_after(play.shared.swarm_dead_man_timeout)
+    return fence
 
 
 def _require_minority(play: Play, recovery: RecoveryPlan, infos: HostInfos) -> None:
@@ -385,9 +390,9 @@ def _require_minority(play: Play, recovery: RecoveryPlan, infos: HostInfos) -> N
     if len(voters) >= majority(len(recovery.fenced)):
         raise _refused(
             f"enough managers for a quorum are running ({', '.join(sorted([recovery.survivor, *voters]))}), so a forced "
-            "cluster could become a second swarm. Repair the network between them (TCP port 2377); quorate.swarm.health "
-            f"finds blocked links. If that is impossible, power off {', '.join(voters)}, and name them in "
-            "recover_quorum_lost_managers"
+            "cluster could become a second swarm. Repair the network between them (TCP port 2377). To find the blocked "
+            f"links: {CHECK_HEALTH.command}. If that is impossible, power off {', '.join(voters)}, and add "
+            f"{as_options({_LOST: ','.join([*recovery.lost, *voters])})}"
         )
 
 
@@ -408,11 +413,13 @@ def _without_survivor(cause: str, infos: HostInfos) -> Refused:
     damaged = [host for host, info in infos.items() if info.state_directory.problems or info.state == "error"]
     if damaged:
         error.remedy += f". The state of {', '.join(damaged)} is damaged. Run: ansible-playbook quorate.swarm.repair"
+    elif all(info.state in ("inactive", "unreachable") for info in infos.values()):
+        error.remedy += ". If no manager can be started again, restore a backup: ansible-playbook quorate.swarm.restore"
     return error
 
 
 def _refused(cause: str) -> Refused:
-    return Refused("recover the quorum", cause, _ONLY_STARTED)
+    return Refused("recover the quorum", cause, _NOT_FORCED)
 
 
 def _intent(recovery: RecoveryPlan, *, joins: bool) -> str:
@@ -422,8 +429,7 @@ def _intent(recovery: RecoveryPlan, *, joins: bool) -> str:
     )
     if recovery.stop:
         text += f", while the engines of {', '.join(recovery.stop)} are stopped"
-    text += ". Then it will bring the managers and workers of the inventory back." if joins else ". No host will join."
-    text += f" {MAY_RESTART}"
+    text += "." if joins else ". No host will join."
     if recovery.lost:
         text += (
             f" Declared lost: {', '.join(recovery.lost)}. Make sure they are powered off or wiped. If they still run "
@@ -440,7 +446,7 @@ def stopped(play: Play) -> Plan:
     failed = [f"{host} did not stop: {cause}" for host, cause in causes.items()]
     if failed:
         raise _refused("; ".join(failed))
-    return Plan(lines=[f"stopped: {', '.join(hosts)}"])
+    return Plan(lines=[detail(f"stopped: {', '.join(hosts)}")])
 
 
 def expected_applications(play: Play) -> Expected:
@@ -488,7 +494,8 @@ def report(play: Play) -> RecoveryReport:
     summary = RecoveryReport(lines=[*rejoins.lines, *timeline(phases, play.now)], failures=failures, stats=stats)
     if not play.check:
         unforced = "has its quorum again" if recovery.was_woken else "already had a quorum"
-        outcome = f"was recovered on {stats.host}" if stats.recovered else unforced
-        summary.verdict = recovery_verdict(stats.cluster_id, outcome, final_view(play), is_good=stats.good)
-        summary.next_step = CHECK_HEALTH
+        outcome = f"was recovered with a new cluster on {stats.host}" if stats.recovered else unforced
+        services = checked.summaries.get(stats.cluster_id, "") if checked else ""
+        view = final_view(play)
+        summary.verdict = recovery_verdict(stats.cluster_id, outcome, view, is_good=stats.good, services=services)
     return summary

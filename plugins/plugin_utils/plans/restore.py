@@ -56,9 +56,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.engine_changes import engine_warnings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import (
     describe_states,
@@ -67,7 +67,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.timeline import Phase, timeline
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import merged_nodes, parking, replacements
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import describe_joins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import previewed_changes, rejoin_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import (
     REJOIN_OPTIONAL,
@@ -127,7 +126,7 @@ def _subject(play: Play) -> list[str]:
 
 
 PLANNER = Planner(settings=["data"], subject=Subject(_subject, ["__restore_info"]))
-_SET_HOST = "Set restore_host to the inventory host that will be the first manager"
+_SET_HOST = "To choose the first manager, add -e restore_host=HOST"
 
 
 @PLANNER.phase()
@@ -142,10 +141,7 @@ def search(play: Play) -> BackupSearch:
     options = play.options_for(RestoreOptions)
     site = play.shared
     if options.confirmed and not site.swarm_recovery_point:
-        remedy = (
-            "Set swarm_archive, or swarm_recovery_point to restore the data too. Without restore_confirmed, "
-            "the run plans the newest backup, and prints its command"
-        )
+        remedy = "Run again without restore_confirmed. That plans the newest backup, and prints the command for it"
         raise Refused("restore a swarm", "no archive is named", remedy)
     reader = _reader(play)
     swarms = [site.swarm_archive_cluster_id] if site.swarm_archive_cluster_id else _lost_swarms(play)
@@ -242,7 +238,7 @@ def _require_usable(play: Play, host: str) -> None:
     """Raise Refused unless a host of the play has answered."""
     if host not in play.infos or host in play.delegates:
         hosts = [name for name in play.infos if name not in play.delegates]
-        remedy = f"{_SET_HOST}, or add {host} to the play's 'hosts'" if host in play.delegates else _SET_HOST
+        remedy = f"{_SET_HOST}. Or add {host} to the play's 'hosts'" if host in play.delegates else _SET_HOST
         cause = f"{host} is not a manager or worker of this run, which has {abridged(hosts, 20)}"
         raise Refused("restore a swarm", cause, remedy)
     if play.infos[host].is_silent:
@@ -288,7 +284,7 @@ def compare(play: Play) -> ArchiveComparison:
         return ArchiveComparison()
     cluster = manifest.cluster.id
     refuse_own_swarm(restoration, cluster, infos)
-    comparison = ArchiveComparison(cluster_id=cluster, lines=[f"Archive {restoration.archive_name} of swarm {cluster}"])
+    comparison = ArchiveComparison(cluster_id=cluster, lines=[_archive_line(play, restoration.archive_name, cluster)])
     comparison.pinned = exact_options(play)
     chosen = chosen_point(play)
     if chosen and not (chosen.is_exact or play.shared.swarm_archive_cluster_id or restoration.options.replace_state):
@@ -312,10 +308,16 @@ def compare(play: Play) -> ArchiveComparison:
     return comparison
 
 
+def _archive_line(play: Play, name: str, cluster_id: str) -> str:
+    """Name the archive. If the run has chosen it, an earlier line has named it or its recovery point."""
+    line = f"Archive {name} of swarm {cluster_id}"
+    return with_brief(line, f"Archive: {name}") if name == play.shared.swarm_archive else detail(line)
+
+
 def _add_replacements(comparison: ArchiveComparison, play: Play, restoration: Restoration, manifest: Manifest) -> None:
     """Decide which hosts replace lost nodes, and which data they get."""
     chosen = chosen_point(play)
-    comparison.joins = describe_joins(replacements.expected_joins(play, restoration.host, manifest))
+    comparison.joins = replacements.expected_joins(play, restoration.host, manifest)
     comparison.strangers = replacements.stranger_warnings(
         play, restoration.host, manifest, chosen.point if chosen else None
     )
@@ -403,9 +405,7 @@ def plan(play: Play) -> RestorePlan:
         if checked.message or checked.value is None:
             checks.add_refusal(restore, checked)
         else:
-            trust = description.trust_warnings(restoration.archive.manifest, checked.value, play.infos)
-            checks.add_restore(restore, checked.value, trust)
-            restore.lines += comparison.joins
+            checks.add_restore(restore, checked.value, comparison.joins)
             if checked.value.point and is_relative(restoration.options.at):
                 restore.pinned["restore_at"] = checked.value.point.index
             restore.restore = not play.check
@@ -518,7 +518,7 @@ def resume(play: Play) -> Plan:
         raise Refused(
             f"restore the swarm to '{at}'",
             f"{host} already runs this swarm, which differs from that point in: {', '.join(different)}",
-            "Add -e restore_replace_state=true to replace its state, or omit restore_at to only bring the other nodes back",
+            "To only bring the other nodes back, leave out restore_at. To replace its state, add -e restore_replace_state=true",
         )
     return Plan(lines=[f"Apart from task placement, the services, networks, secrets and configs match '{at}'"])
 
@@ -592,7 +592,7 @@ def report(play: Play) -> RestoreReport:
     if restore.late.steps:
         failures += play.required("late_outcome", DataRestored).problems
     if result:
-        lines.append(f"Restored {restoration.archive_name} of swarm {restore.cluster_id}")
+        lines.append(detail(f"Restored {restoration.archive_name} of swarm {restore.cluster_id}"))
         lines += result.point.summary if result.point else []
         lines += restore.trust
     lines += description.caveats(restoration, restore)
@@ -621,8 +621,10 @@ def report(play: Play) -> RestoreReport:
             was_restored=comparison is not None and comparison.is_restored,
             restored_data=restore.restore_data,
         )
-        summary.verdict = recovery_verdict(stats.cluster_id, outcome, final_view(play), is_good=stats.good)
-        summary.next_step = CHECK_HEALTH
+        services = checked.summaries.get(stats.cluster_id, "") if checked else ""
+        view = final_view(play)
+        summary.verdict = recovery_verdict(stats.cluster_id, outcome, view, is_good=stats.good, services=services)
+        description.add_unrotated_key(summary, play, restoration)
         restored = (play.outcome(name, DataRestored).value for name in ("data_outcome", "late_outcome"))
         report_older_data(summary, {name: text for part in restored if part for name, text in part.older.items()})
         data.report_kept(summary)
@@ -678,7 +680,7 @@ def times(play: Play) -> Plan:
     phases = [
         after("start", "inspect the hosts"),
         after("begin", "fetch the archive"),
-        after("compare", "verify the archive and fence the other managers"),
+        after("compare", "verify the archive and check the other managers"),
         after("plan", f"restore the {'data and the ' if has_data else ''}manager", result.steps if result else ()),
         *rejoin_phases(play),
     ]

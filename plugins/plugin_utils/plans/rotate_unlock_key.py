@@ -15,9 +15,15 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import Rotation, rotations_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import ROTATE_KEY, Rotation, rotations_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    detail,
+    prefixed,
+    to_do,
+    warning,
+    with_brief,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rotate_unlock_key import (
     RotateUnlockKeyOptions,
 )
@@ -30,6 +36,7 @@ PLANNER = Planner(subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__rotate_unlock_key_info"])
 #: Seconds to wait for a leader, and for a manager to adopt a new key.
 WAIT = 60
+_ROTATE = "To rotate it, add -e rotate_unlock_key_policy=always"
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -106,7 +113,7 @@ def plan(play: Play) -> RotationPlan:
             result.steps[str(swarm.host)] = swarm.cluster_id
             for host in rotation.hosts:
                 result.timeouts[host] = play.for_hosts(swarm.infos, actor=host).shared.swarm_wait_timeout or WAIT
-            result.lines.append(f"swarm {swarm.cluster_id}: will check the key on {', '.join(rotation.hosts)}")
+            result.lines.append(detail(f"swarm {swarm.cluster_id}: will check the key on {', '.join(rotation.hosts)}"))
     return result
 
 
@@ -127,7 +134,8 @@ def change(play: Play) -> ChangePlan:
             continue
         options = play.for_hosts(rotation.swarm.infos).options_for(RotateUnlockKeyOptions)
         step, description = _choose_change(options, play.now, rotation)
-        result.lines.append(f"swarm {rotation.swarm.cluster_id}: {description}")
+        line = f"swarm {rotation.swarm.cluster_id}: {description}"
+        result.lines.append(line if _ROTATE in line else detail(line))
         if step:
             result.steps[str(rotation.swarm.host)] = step
         if step or play.check:
@@ -186,11 +194,7 @@ def report(play: Play) -> RotationReport:
         line = prefixed(
             f"{rotation.describe_change(check=play.check)}; ", rotation.describe_verification(check=play.check)
         )
-        if rotation.change_error:
-            return prefixed(
-                f"{line}; ", warning(f"the change took effect although its task failed: {rotation.change_error}")
-            )
-        return line
+        return prefixed(f"{line}; ", _change_warning(rotation)) if rotation.change_error else line
 
     swarm_stats = [_stats_of(rotation) for rotation in rotations.values()]
     swarms = [dataclasses.replace(rotation.swarm, problem=rotation.problem) for rotation in rotations.values()]
@@ -201,29 +205,47 @@ def report(play: Play) -> RotationReport:
             expected[host] = info
     outcomes = {str(stats.host): Outcome(SwarmRotationStats, vars(stats)) for stats in swarm_stats}
     summary = report_swarms(expected, swarms, outcomes, describe)
+    for number, rotation in enumerate(rotations.values()):
+        if not rotation.problem:
+            summary.lines[number] = with_brief(summary.lines[number], *_warnings(rotation, check=play.check))
     report_blank_managers(summary, play, expected)
     return RotationReport(
         lines=summary.lines,
         failures=summary.failures,
         stats=RotationStats(good=not summary.failures, swarms=swarm_stats),
-        closing_warnings=_escrow_warnings(play, list(rotations.values())),
+        verdict=[rotation.verdict(check=play.check) for rotation in rotations.values()],
+        closing_warnings=[] if play.check else _left_to_do(play, list(rotations.values())),
     )
 
 
-def _escrow_warnings(play: Play, rotations: list[Rotation]) -> list[str]:
-    """Warn that the saved copies of the escrow file lack the keys that this run has made."""
-    by_file: dict[str, list[str]] = {}
+def _change_warning(rotation: Rotation) -> str:
+    return warning(f"the change took effect although its task failed: {rotation.change_error}")
+
+
+def _warnings(rotation: Rotation, *, check: bool) -> list[str]:
+    """Return what the verdict of a successful rotation does not say."""
+    warnings = [warning(rotation.describe_absence())] if rotation.missing and not check else []
+    if rotation.change_error:
+        warnings.append(_change_warning(rotation))
+    return [prefixed(f"swarm {rotation.swarm.cluster_id}: ", line) for line in warnings]
+
+
+def _left_to_do(play: Play, rotations: list[Rotation]) -> list[str]:
+    """Ask to save each escrow file that has a new key, and to rotate a key that another operation could not replace."""
+    lines = []
     for rotation in rotations:
-        escrow_file = play.for_hosts(rotation.swarm.infos).shared.swarm_escrow_file
-        if escrow_file and rotation.change in ("rotate", "enable") and not play.check:
-            by_file.setdefault(escrow_file, []).append(rotation.swarm.cluster_id)
-    return [
-        warning(
-            f"swarm {' and '.join(changed)} got a new unlock key, and later backups need that key. "
-            f"Save the escrow again, outside the controller: {escrow_file}"
-        )
-        for escrow_file, changed in by_file.items()
-    ]
+        own = play.for_hosts(rotation.swarm.infos)
+        if own.shared.swarm_escrow_file and rotation.change in ("rotate", "enable"):
+            path = own.shared.swarm_escrow_file
+            lines.append(to_do(f"save {path} again, outside the controller. Later backups need the new unlock key."))
+        if own.options_for(RotateUnlockKeyOptions).only and rotation.problem and not rotation.change:
+            lines.append(
+                to_do(
+                    f"rotate the unlock key of swarm {rotation.swarm.cluster_id}, which this run could not. "
+                    f"Correct the error, and run: {ROTATE_KEY}"
+                )
+            )
+    return list(dict.fromkeys(lines))
 
 
 def _choose_change(options: RotateUnlockKeyOptions, now: float, rotation: Rotation) -> tuple[KeyChange | None, str]:
@@ -237,10 +259,7 @@ def _choose_change(options: RotateUnlockKeyOptions, now: float, rotation: Rotati
     if not has_autolock:
         return None, "autolock will stay off"
     if options.policy == "auto" and options.autolock == "enabled" and not options.only:
-        return (
-            None,
-            f"autolock is already on; will keep the key {current}. To rotate it, set rotate_unlock_key_policy=always",
-        )
+        return None, f"autolock is already on; will keep the key {current}. {_ROTATE}"
     if not _is_due(rotation, options, now):
         return None, f"will keep the key {current}"
     return dataclasses.replace(step, rotate=True), f"will rotate the key {current}"

@@ -267,7 +267,7 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
         warning(
             f"swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
             "will store them for this inventory. To add one, repeat this command with "
-            f"-e schedule_playbook={_BACKUP_DATA} -e schedule_name={options.name}-data"
+            f"-e schedule_name={options.name}-data -e schedule_playbook={_BACKUP_DATA}"
         )
     ]
 

@@ -20,9 +20,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.own_groups import groups_remedy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import LEFT_OUT, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.repetition import repetition
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import has_damaged_store
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import ad_hoc_command
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _IF_LOST = "if it is permanently powered off or wiped, name"
 
@@ -54,18 +54,36 @@ class Fence:
 
     def refusal(self, play: Play, variable: str) -> str:
         """Return the reasons, and how the operator gets further. `variable` declares managers lost."""
+        silent = [manager for manager in self.blocking if manager.name]
+        if len(silent) == len(self.reasons):
+            return self._silence(play, variable)
         sentences = list(self.reasons)
-        silent = [manager.name for manager in self.blocking if manager.name]
         if any(manager.is_stranger for manager in self.blocking):
             left_out = [host for host, info in play.everybody().items() if info.raw == LEFT_OUT]
             remedy = groups_remedy(play, play.hosts, left_out)
             sentences.append(f"If the inventory has several swarms, {remedy}. Otherwise extend --limit")
-        elif len(silent) == len(self.reasons) and play.command and play.needs_confirmation:
-            command = f"{play.command} {as_options({variable: ','.join([*self.lost, *silent])})}"
-            sentences.append(
-                f"Once you have made sure that {', '.join(silent)} will stay off, print the plan: {command}"
-            )
-        return ". ".join(sentences)
+        return "\n".join(sentences)
+
+    def reminders(self) -> list[str]:
+        """Return the line of a plan that asks to keep the lost managers off, if there are any."""
+        if not self.lost:
+            return []
+        names = ", ".join(self.lost)
+        return [f"You have declared the former managers {names} lost. If one still runs, there will be two swarms"]
+
+    def _silence(self, play: Play, variable: str) -> str:
+        """Say how to go on if the only obstacle is that managers do not answer."""
+        hosts = [manager.name for manager in self.blocking if not manager.symptom]
+        sentences = [f"No answer from {', '.join(hosts)}."] if hosts else []
+        sentences += [f"The {manager.symptom}." for manager in self.blocking if manager.symptom]
+        lost = [*self.lost, *(manager.name for manager in self.blocking)]
+        confirmation = [variable.replace("lost_managers", "confirmed")] if play.options.get("confirmed") else []
+        step = repetition(play, {variable: lost}, withdrawn=confirmation)
+        sentences += [
+            "If you can start these managers or repair their network, do that first. The quorum may return by itself.",
+            f"If they are gone for good, make sure that they stay off. To print the plan, {step}",
+        ]
+        return "\n".join(sentences)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,6 +93,7 @@ class _Unverified:
     aliases: set[str]
     reason: str
     name: str = ""  #: the alias to suggest for that; empty if nothing suggests that the manager is gone
+    symptom: str = ""  #: what was seen of a manager that is not in the inventory
     is_stranger: bool = False  #: whether it is outside the run, and the swarm knows no manager of its name or address
 
 
@@ -207,12 +226,9 @@ def _unverified_outsiders(
         outside = (
             "may be another machine than the host of that name" if has_namesake else "is not a host of this inventory"
         )
-        yield _Unverified(
-            manager.aliases,
-            f"manager {manager.hostname or manager.id} ({manager.address}) of the swarm {symptom} and {outside}, "
-            f"so it may still be running; {_IF_LOST} its address in {variable}",
-            manager.address,
-        )
+        seen = f"manager {manager.hostname or manager.id} ({manager.address}) of the swarm {symptom} and {outside}"
+        reason = f"{seen}, so it may still be running; {_IF_LOST} its address in {variable}"
+        yield _Unverified(manager.aliases, reason, manager.address, seen)
 
 
 def _accept_lost(

@@ -70,8 +70,10 @@ def report_lines(play: Play) -> list[str]:
     lines += [warning(replica.message) for replica in (*result.started_empty, *result.waiting)]
     if still_parked(play):
         lines.append(
-            f"Still parked: {', '.join(still_parked(play))}. Swarm starts no new task of a parked service with local data. "
-            "Once the nodes or the data are back, run: ansible-playbook quorate.swarm.bring_nodes_back. "
-            "To start without the data, add: -e swarm_allow_empty_volumes=true"
+            warning(
+                f"Still parked: {', '.join(still_parked(play))}. These services start no task without their data. "
+                "Bring back the nodes or the data, and run: ansible-playbook quorate.swarm.bring_nodes_back. "
+                "To start them on empty volumes instead, add -e swarm_allow_empty_volumes=true to that command"
+            )
         )
     return lines

@@ -16,9 +16,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names, other_swarm
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import to_do, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing, parking
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage import hold_report
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.phases import ManagersPlan, WorkersPlan
@@ -35,6 +35,7 @@ REJOIN_REQUIRED = (
     "__swarm_after",
 )
 REJOIN_OPTIONAL = ("__swarm_joined", "__swarm_replaced", "__swarm_released")
+_BRING_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"
 
 
 @dataclasses.dataclass
@@ -58,16 +59,16 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
         return Plan(failures=[f"Could not read the final state of the swarm: {host}: {swarm.why}. Run {_again(play)}."])
     report = Plan(lines=status_lines(swarm, before))
     absent = _AbsentManagers() if play.check else _absent_managers(play, swarm.nodes, before, lost)
-    report.lines += [
-        f"{host} is declared lost: replace the host and run {_again(play)}, or remove it from the inventory"
-        for host in absent.lost
-    ]
+    if absent.lost:
+        report.lines.append(
+            to_do(
+                f"keep {', '.join(absent.lost)} off, which you have declared lost. Remove each from the inventory, or "
+                f"set up a new host in its place and run: {_BRING_BACK}"
+            )
+        )
     workers = play.outcome("workers", WorkersPlan).value
     if left_out := absent.left_out + (workers.not_joined if workers else []):
-        report.lines.append(
-            f"Left out as requested: {', '.join(left_out)}. "
-            "To bring them back, run: ansible-playbook quorate.swarm.bring_nodes_back"
-        )
+        report.lines.append(f"Left out as requested: {', '.join(left_out)}. To bring them back, run: {_BRING_BACK}")
     if absent.unrelated:
         report.lines.append(warning(f"not joined, because they are in another swarm: {abridged(absent.unrelated)}"))
     lines, report.failures = joining.outcome(play)
@@ -191,6 +192,6 @@ def _missing_workers(play: Play, plan: WorkersPlan, nodes: t.Sequence[Node], bef
             causes[host] = f"{other_swarm.describe(host, info)}. {other_swarm.way_out(host, info)}"
         if info.node_id in gone and host not in plan.joining:
             causes.setdefault(
-                host, "it has lost its connection to the managers. Run quorate.swarm.health for the cause"
+                host, f"it has lost its connection to the managers. To find the cause: {CHECK_HEALTH.command}"
             )
     return [f"The swarm works, but the worker {host} is not back: {cause}." for host, cause in causes.items() if cause]

@@ -41,9 +41,11 @@ def first_manager(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, arc
     if not host:
         cause = f"no reachable host has the name of {succession.name_of(archived)}, the archived manager"
         example = ",".join(f"{node.hostname}=HOST" for node in nodes)
-        raise Refused(
-            "restore a swarm", cause, f"Set restore_host, or name the new hosts with -e restore_nodes={example}"
+        remedy = (
+            "To choose the first manager, add -e restore_host=HOST. "
+            f"If the hosts have new names, say which replaces each node: -e restore_nodes={example}"
         )
+        raise Refused("restore a swarm", cause, remedy)
     return host
 
 
@@ -68,7 +70,10 @@ def nodes_of(manifest: Manifest) -> list[PointNode]:
 def _identity_refusal(host: str, namesake: str, manifest: Manifest) -> Refused:
     hostname = manifest.node.hostname
     cause = f"{host} would get the labels and node ID of the archived manager {hostname}, and {namesake} its name"
-    return Refused("restore a swarm", cause, f"Set restore_host={namesake}, or add {hostname}={host} to restore_nodes")
+    remedy = (
+        f"Add -e restore_host={namesake}. If {host} really replaces {hostname}, add {hostname}={host} to restore_nodes"
+    )
+    return Refused("restore a swarm", cause, remedy)
 
 
 def find_namesake(play: Play, host: str, manifest: Manifest) -> str:

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest imp
 from ansible_collections.quorate.swarm.plugins.module_utils.state.inventory import KINDS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
+    detail,
     with_brief,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.report_lines import quorum_line, quorum_summary
@@ -57,37 +58,43 @@ def object_names(source: SwarmObjects | SwarmInfo) -> ObjectNames:
 
 
 def status_lines(swarm: HostInfo, before: Baseline) -> list[str]:
-    """Describe the objects, nodes and quorum that a manager reports."""
+    """Describe the objects, nodes and quorum that a manager reports. What is as it should be is a detail."""
     autolock = swarm.facts.cluster and swarm.facts.cluster.autolock
+    quorum = f"quorum: {quorum_line(swarm)}"
     return [
-        f"swarm {swarm.cluster_id}, autolock {'on' if autolock else 'off'}",
+        detail(f"swarm {swarm.cluster_id}, autolock {'on' if autolock else 'off'}"),
         *(_object_line(kind, before.objects.get(kind), now) for kind, now in object_names(swarm.facts).items()),
         *_node_lines(swarm.nodes),
-        f"quorum: {quorum_line(swarm)}",
+        detail(quorum) if swarm.quorum and not swarm.quorum.reasons else quorum,
     ]
 
 
-def recovery_verdict(cluster_id: str, outcome: str, swarm: HostInfo, *, is_good: bool) -> list[str]:
-    """The last lines of a restore or a quorum recovery. `outcome` continues "swarm ID"."""
-    lines = [f"swarm {cluster_id} {outcome}{'' if is_good else ', but has PROBLEMS'}"]
+def recovery_verdict(cluster_id: str, outcome: str, swarm: HostInfo, *, is_good: bool, services: str = "") -> list[str]:
+    """Return the last lines of a restore or a quorum recovery.
+
+    Args:
+        outcome: Continues "Swarm ID".
+        services: A sentence from the check of the applications.
+    """
+    lines = [f"Swarm {cluster_id} {outcome}{'' if is_good else ', but has PROBLEMS'}."]
     if swarm.quorum:
         ready = sum(node.state == "ready" for node in swarm.nodes)
-        lines.append(f"  {ready} of {len(swarm.nodes)} nodes ready, {quorum_summary(swarm.quorum)}")
+        state = f"{ready} of {len(swarm.nodes)} nodes ready, {quorum_summary(swarm.quorum)}."
+        lines.append(f"  {state} {services}".rstrip())
     return lines
 
 
 def _object_line(kind: str, before: dict[str, str] | None, now: dict[str, str]) -> str:
     if before is None:
         names = ", ".join(sorted(now.values())) or "none"
-        return with_brief(f"{kind}: {len(now)} ({names})", {"OBJECTS": kind, "NOW": str(len(now)), "NAMES": names})
+        return detail(f"{kind}: {len(now)} ({names})")
     changes = []
     if missing := sorted(before[key] for key in before.keys() - now):
         changes.append(f"missing: {', '.join(missing)}")
     if added := sorted(now[key] for key in now.keys() - before):
         changes.append(f"added since: {', '.join(added)}")
-    comparison = " ".join(changes) or "IDs equal"
-    row = {"OBJECTS": kind, "BEFORE": str(len(before)), "NOW": str(len(now)), "COMPARISON": comparison}
-    return with_brief(f"{kind}: before {len(before)}, now {len(now)}: {comparison}", row)
+    line = f"{kind}: before {len(before)}, now {len(now)}: {' '.join(changes) or 'IDs equal'}"
+    return line if changes else detail(line)
 
 
 def _node_lines(nodes: t.Sequence[Node]) -> t.Iterator[str]:
@@ -99,7 +106,8 @@ def _node_lines(nodes: t.Sequence[Node]) -> t.Iterator[str]:
         manager = node.manager
         raft = f", {'leader' if manager.leader else manager.reachability} at {manager.address}" if manager else ""
         state = f"{node.state}, {node.availability}{raft}"
-        row = {"NODE": node.hostname, "ID": node.id, "ROLE": node.role, "STATE": state}
-        yield with_brief(f"{node.role} {node.name}: {state}", row)
+        line = f"{node.role} {node.name}: {state}"
+        is_sound = node.state == "ready" and (node.is_reachable or not manager)
+        yield detail(line) if is_sound else with_brief(line, {"NODE": node.hostname, "ROLE": node.role, "STATE": state})
     if counted:
-        yield f"{len(counted)} workers: ready, active"
+        yield detail(f"{len(counted)} workers: ready, active")

@@ -11,11 +11,12 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import secret_parts, split_unlock_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings, is_set
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of, spec_of
 
 #: The options that hold unlock keys.
 KEY_OPTIONS = ("unlock_keys", "known_keys")
 #: A path, or the name of an object.
+_SETTING = re.compile(r"\b(?P<verb>[Ss]et) (?P<name>\w+_\w+)(?: to true|=true)?(?![\w=]| to false| or )")
 _USERS_TEXT = r"(?<![^\s=])[^\s=/]*/\S*|\b(?:volume|service|container|stack|network) \w+"
 #: The modules that stop or move tasks.
 _WITH_VOLUMES = frozenset(
@@ -83,7 +84,8 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
 def with_variable_names(text: str, role: str, paths: t.Iterable[str] = ()) -> str:
     """Replace the options in a module's message by the role's variables, as replace_state by restore_replace_state.
 
-    The user's `paths` stay as they are, and so does any word that is part of a path or names a volume or a service.
+    A switch that the message says to set becomes an option of the command line. The user's `paths` stay
+    as they are, and so does any word that is part of a path or names a volume or a service.
     """
     names = {option: variable for option, (variable, dummy) in SHARED_OPTIONS.items()}
     names.update({name[len(role) + 1 :]: name for name in options_of(role)} if role != SHARED_ROLE else {})
@@ -91,4 +93,12 @@ def with_variable_names(text: str, role: str, paths: t.Iterable[str] = ()) -> st
     words = sorted((name for name in names if "_" in name), key=len, reverse=True)
     verbatim = "|".join([*map(re.escape, sorted(paths, key=len, reverse=True)), _USERS_TEXT])
     pattern = rf"{verbatim}|(?<![\w.-])({'|'.join(words)})s?\b(?![.-]\w)"
-    return re.sub(pattern, lambda match: names[match[1]] if match[1] else match[0], text)
+    renamed = re.sub(pattern, lambda match: names[match[1]] if match[1] else match[0], text)
+    return _SETTING.sub(_as_option, renamed)
+
+
+def _as_option(setting: re.Match[str]) -> str:
+    """Write "Set restore_move_address" as it is typed, if that variable is a switch."""
+    if spec_of(setting["name"]).get("type") != "bool":
+        return setting[0]
+    return f"{'Add' if setting['verb'] == 'Set' else 'add'} -e {setting['name']}=true"

@@ -92,7 +92,7 @@
       run_once: true
       when: __recover_quorum_plan.stop | length > 0
 
-    - name: "Force a new cluster: start the engine on a copy of its state, lead alone, compare"
+    - name: "Force a new cluster on the surviving manager"
       quorate.swarm.swarm_recover:
         escrow_cluster_id: "{{ __recover_quorum_plan.cluster_id }}"
         down_managers: "{{ __recover_quorum_plan.fenced }}"

@@ -88,7 +88,7 @@
         __swarm_fetched_by: "{{ __restore_source.reader }}"
       when: inventory_hostname == __restore_begin.host
 
-    - name: Verify the archive, fence the other managers, and restore
+    - name: Verify the archive, check the other managers, and restore
       ansible.builtin.include_tasks: on_host.yml
 
     - name: Bring the other nodes back

@@ -113,7 +113,7 @@
   run_once: true
   vars: *archive
   block:
-    - name: "Swap the state, start the engine, force a new cluster, compare"
+    - name: "Restore the swarm state, and force a new cluster"
       quorate.swarm.swarm_restore: *restore
       register: __restore_result
       when: __restore_plan.restore

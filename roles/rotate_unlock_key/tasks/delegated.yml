@@ -70,7 +70,7 @@
     phase: delegated_ready
   register: __rotate_unlock_key_ready
 
-- name: Change the key, and put the new one into the escrow
+- name: Change the unlock key, and store it in the escrow
   quorate.swarm.swarm_unlock_key:
     keep_key_file: true
     escrow_cluster_id: "{{ __rotate_unlock_key_change.steps[__rotate_unlock_key_host].cluster_id }}"

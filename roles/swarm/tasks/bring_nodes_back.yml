@@ -151,7 +151,7 @@
     - inventory_hostname == __swarm_managers.through.host
     - __swarm_workers.releases_tasks
 
-- name: Bring the nodes into the gossip of the overlay networks
+- name: Reconnect the nodes to the overlay networks
   quorate.swarm.swarm_gossip:
   register: __swarm_peers
   delegate_to: "{{ __swarm_managers.through.host }}"

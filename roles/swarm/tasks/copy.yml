@@ -12,7 +12,7 @@
   register: __swarm_copies_taken
   ignore_errors: true # noqa ignore-errors -- the calling role reports the result of each copy
 
-- name: Store and verify each copy, and apply retention
+- name: Copy the archive to its destinations, and verify it
   quorate.swarm.swarm_archive_copy:
     archive: "{{ __swarm_copy.path }}"
     checksum: >-

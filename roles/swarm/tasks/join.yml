@@ -51,7 +51,7 @@
     - __swarm_step.adopts is defined
     - __swarm_joined.node_id | default('', true) | length > 0
 
-- name: Replace the former node, keeping its labels and availability
+- name: Take over the labels and availability of the former node
   quorate.swarm.swarm_node:
     node: "{{ __swarm_joined.node_id }}"
     replaces: "{{ __swarm_step.replaces }}"

@@ -57,7 +57,7 @@
   register: __rotate_unlock_key_ready
   run_once: true
 
-- name: Change the key, and put the new one into the escrow
+- name: Change the unlock key, and store it in the escrow
   quorate.swarm.swarm_unlock_key:
     keep_key_file: true
     escrow_cluster_id: "{{ __rotate_unlock_key_step.cluster_id }}"

@@ -10,7 +10,7 @@ import re
 from unittest import mock
 
 from cases import RED
-from interpreter import COLLECTION, Run
+from interpreter import Run
 from simulated_site import Site
 
 from remedies.listing import no_remedy, remedy
@@ -80,9 +80,7 @@ def a_destination_was_down(user, words):
     with mock.patch.object(Run, "_module", full):
         failed = user.run("copy_archive")
     assert failed.failed and "copied to 0 of 1 destination" in failed.output
-    playbook = (COLLECTION / "playbooks/copy_archive.yml").read_text()
-    with mock.patch("remedies.user.spec_of", lambda name: name in playbook):  # the host is no variable of the role
-        assert is_copied(user.paste(failed.after(words)))
+    assert is_copied(user.paste(failed.after(words)))
 
 
 @contextlib.contextmanager

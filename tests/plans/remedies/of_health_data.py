@@ -20,7 +20,6 @@ from test_job_data import App, Restart, warnings
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
 from remedies.findings import (
     APPLICATIONS,
     CHECKS,
@@ -213,9 +212,7 @@ def a_new_copy_passes_its_verification(user):
     text = yield
     MODULES["swarm_data_verify"] = lambda call: verify(call, TrialResult("checked"))
     back_up(user, minutes_ago=1)
-    # verify_backup_host belongs to the playbook, so no role has a specification of it.
-    with mock.patch("remedies.user.spec_of", lambda name: name == "verify_backup_host" or spec_of(name)):
-        user.paste(text)  # the simulation cannot read the archive of a point, so only the data passes
+    user.paste(text)  # the simulation cannot read the archive of a point, so only the data passes
 
 
 # Missing data

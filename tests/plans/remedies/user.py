@@ -5,21 +5,23 @@
 
 from __future__ import annotations
 
-import json
 import re
 import shlex
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible.module_utils.common.yaml import yaml_load
 from ansible.parsing.splitter import parse_kv
 from interpreter import COLLECTION, Run
 from simulated_swarm import Json, World
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import is_documented
 
 #: One or more options -e. A comma or a full stop before a space belongs to the sentence.
 _OPTIONS = r"""(?:(?<![^\s(])-e (?:'[^']*'|[^\s)]*[^\s.,;:)]) ?)+"""
 _COMMAND = re.compile(rf"ansible-playbook quorate\.swarm\.(\w+) ?({_OPTIONS})?")
+#: Variables of playbooks, which choose the hosts of the play.
+_HOST_CHOICES = ("copy_archive_host", "verify_backup_host")
 _CONFIRMATION = re.compile(rf"To carry out the plan, repeat your command with: ({_OPTIONS})")
 
 
@@ -91,9 +93,9 @@ def _variables(options: str, placeholders: dict[str, str], *, may_confirm: bool 
         options = options.replace(placeholder, value)
     variables: Json = {}
     for argument in shlex.split(options)[1::2]:
-        variables.update(json.loads(argument) if argument.startswith("{") else parse_kv(argument))
+        variables.update(yaml_load(argument) if argument.startswith("{") else parse_kv(argument))
     for name, value in variables.items():
-        assert spec_of(name), f"{name} is no variable of the collection"
+        assert is_documented(name) or name in _HOST_CHOICES, f"{name} is no variable of the collection"
         assert not re.search(r"\b[A-Z_]{3,}\b", str(value)), f"{name}={value} has a placeholder"
         assert may_confirm or not name.endswith("_confirmed"), f"only a plan may print {name}"
     return variables

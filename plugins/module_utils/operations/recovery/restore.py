@@ -63,7 +63,7 @@ def host_obstacles(
         yield Refused(
             _ATTEMPTED,
             f"the archive belongs to swarm {cluster_id}, but this host has the state of another one, {host.cluster_id}",
-            "Use an archive of that swarm, or set allow_other_cluster (and replace_state) to change the swarm of this host",
+            "Use an archive of that swarm. To change the swarm of this host, set allow_other_cluster and set replace_state",
             cluster_id=host.cluster_id,
             archived_cluster_id=cluster_id,
         )
@@ -75,7 +75,7 @@ def host_obstacles(
         )
     if allowed["replace_state"] or (host.is_archived and state != "manager"):
         return
-    remedy = "Set replace_state to quarantine that state"
+    remedy = "Set replace_state to move that state aside"
     if state not in ("inactive", "daemon_down"):
         cluster = f", cluster {host.found.local.cluster_id}" if host.found.local and host.found.local.cluster_id else ""
         cause = f"its engine is in a swarm already (state {state}{cluster})"

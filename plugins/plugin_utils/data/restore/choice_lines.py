@@ -24,12 +24,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import format_points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.commands import (
-    repetition,
     restore_data_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import brief_of, detail, warning, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.repetition import repetition
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _POINTS = "swarm_data_points"

@@ -5,11 +5,9 @@
 
 from __future__ import annotations
 
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 
@@ -18,25 +16,3 @@ def restore_data_command(data: t.Iterable[LocalData], variables: t.Mapping[str, 
     names = list(dict.fromkeys(part.selector for part in data))
     options = as_options({"restore_data": names, **variables})
     return f"ansible-playbook quorate.swarm.restore_data {options}"
-
-
-def repetition(play: Play, variables: t.Mapping[str, object], withdrawn: t.Sequence[str] = ()) -> str:
-    """Return a clause that says how to repeat this run with other variables, and that ends with the command.
-
-    Args:
-        withdrawn: The switches that are on in this run, and must be off in that one, such as its confirmation.
-    """
-    if not play.command:
-        without = f"without {' and '.join(withdrawn)}, and " if withdrawn else ""
-        return f"repeat your command {without}with: {as_options(variables)}"
-    words: list[str] = []
-    dropped = set()
-    for word in shlex.split(play.command):
-        name = word.partition("=")[0]
-        if words[-1:] == ["-e"] and name in (*variables, *withdrawn) and " " not in word:
-            words.pop()
-            dropped.add(name)
-        else:
-            words.append(word)
-    set_elsewhere = {name: "false" for name in withdrawn if name not in dropped}  # as in a file of variables
-    return f"run: {shlex.join(words)} {as_options({**variables, **set_elsewhere})}"

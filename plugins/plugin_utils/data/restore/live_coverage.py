@@ -10,7 +10,6 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw, Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.commands import repetition
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import matching_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ATTEMPTED, LiveRestore
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
@@ -19,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.setting
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.repetition import repetition
 
 
 def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget], data_points: t.Iterable[str]) -> None:

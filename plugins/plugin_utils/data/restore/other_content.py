@@ -15,11 +15,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.object_names
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import ContentSummary, OtherContent
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.commands import (
-    repetition,
     restore_data_command,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.repetition import repetition
 
 _TAKE = "swarm_data_take_backup"
 _KEEP = "swarm_data_keep_content"

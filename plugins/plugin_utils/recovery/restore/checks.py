@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
@@ -13,11 +14,14 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
     RestoreFailure,
     RestoreResult,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed, detail
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import fencing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.host_plan import host_rows
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import Role, describe_joins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore import description
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
     Restoration,
@@ -52,22 +56,29 @@ class RestoreChecks:
                 if fence.reasons:
                     restore.failures.append(str(self._not_fenced(swarm, fence)))
 
-    def add_restore(self, restore: RestorePlan, checked: RestoreResult, trust: list[str]) -> None:
+    def add_restore(self, restore: RestorePlan, checked: RestoreResult, joins: t.Mapping[str, Role]) -> None:
         """Describe the restore, with the warnings of revoked credentials. Raises Refused if another manager may be running."""
         fence = self._fence(checked)
         if fence.reasons:
             raise self._not_fenced(checked, fence)
+        host = self.restoration.host
+        manifest = self.restoration.archive.manifest
         restore.cluster_id = checked.cluster_id
-        restore.trust = trust
-        restore.lines += [
+        restore.trust = description.trust_warnings(self.play, manifest, checked)
+        hosts = [
             f"verified as stopped or outside this swarm: {', '.join(fence.stopped) or 'none'}",
             f"declared lost: {', '.join(fence.lost) or 'none'}",
+            *describe_joins(joins),
+        ]
+        restore.lines += [
+            *condensed(hosts, *host_rows(self.play, host, checked.cluster_id, fence, joins)),
+            *fence.reminders(),
+            *map(detail, description.worker_restarts(checked, self.play.latest("swarm_workers_group"))),
             *(checked.point.summary if checked.point else ()),
             *checked.impact,
-            *(restore.trust or [description.TRUST_NOTICE]),
+            *(restore.trust or [description.trust_notice(self.play, manifest)]),
         ]
-        state = self.play.everybody()[self.restoration.host].state
-        restore.intent = description.intent(self.restoration, checked, state, self.play.latest("swarm_workers_group"))
+        restore.intent = description.intent(self.restoration, checked, self.play.everybody()[host].state, self.play.now)
 
     def _was_restored(self, cluster_id: str, state: str | None) -> bool:
         """Whether an earlier run has restored a host that was locked, or has no quorum yet.
@@ -114,4 +125,4 @@ class RestoreChecks:
 
     def _not_fenced(self, swarm: ArchivedSwarm, fence: fencing.Fence) -> Refused:
         cause = "another manager may be alive, which would cause a split brain and lose writes. Nothing was changed"
-        return Refused(f"restore swarm {swarm.cluster_id}", f"{cause}. {fence.refusal(self.play, _LOST)}")
+        return Refused(f"restore swarm {swarm.cluster_id}", f"{cause}.\n{fence.refusal(self.play, _LOST)}")

@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.mod
     ArchiveComparison,
     Restoration,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 #: Fields of a service that a restore changes itself, to keep tasks on their nodes.
 _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
@@ -35,7 +36,7 @@ def refuse_own_swarm(restoration: Restoration, cluster_id: str, infos: HostInfos
     info = infos[host]
     if other_swarm.is_alone(info) and info.cluster_id != cluster_id and not restoration.options.allow_other_cluster:
         remedy = (
-            f"{other_swarm.way_out(host, info)}. Then run this again. To quarantine its state instead, add "
+            f"{other_swarm.way_out(host, info)}. Then run this again. To set its state aside instead, add "
             "-e restore_allow_other_cluster=true -e restore_replace_state=true"
         )
         if _is_running(cluster_id, infos):
@@ -133,7 +134,7 @@ def add_host_state(
         comparison.intent = (
             f"{host} is a locked manager of this swarm, and will be unlocked. Its state will be kept, unless it has no "
             "quorum and equals the archive. Then the run will bring the other nodes back, and may rotate the unlock key. "
-            "For the full plan, run quorate.swarm.unlock first."
+            "For the full plan, first run: ansible-playbook quorate.swarm.unlock"
         )
 
 
@@ -170,8 +171,9 @@ def _address_failures(host: str, info: HostInfo, inventory_address: str) -> list
     if info.facts.addresses is None or kind_of(info, address, inventory_address) != "none":
         return []
     return [
-        f"{host} runs this swarm with the raft address {address}, which does not lead to it. Run "
-        "quorate.swarm.move_manager first, or replace its state with -e restore_replace_state=true."
+        f"{host} runs this swarm with the raft address {address}, which does not lead to it. To keep its state, "
+        f"first run: ansible-playbook quorate.swarm.move_manager {as_options({'move_manager_hosts': host})}. "
+        "To replace its state, add -e restore_replace_state=true"
     ]
 
 

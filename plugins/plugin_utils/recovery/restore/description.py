@@ -7,44 +7,56 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_text, moment
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.restore import (
     RestoreResult,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import ROTATE_KEY, SET_ESCROW
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import to_do, warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import MAY_RESTART
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
     Restoration,
     RestorePlan,
-)
-
-_RENEW = "ansible-playbook quorate.swarm.renew_trust -e renew_trust_older_than=0 -e renew_trust_confirmed=true"
-TRUST_NOTICE = (
-    f"The archive brings back its root CA and join tokens. If you rotated them since, run after the restore: {_RENEW}"
+    RestoreReport,
 )
 
 
-def intent(restoration: Restoration, checked: RestoreResult, host_state: str, workers: HostInfos) -> str:
+def intent(restoration: Restoration, checked: RestoreResult, host_state: str, now: float) -> str:
     """Say what applying the archive will do."""
     options = restoration.options
-    host = restoration.host
-    when = f"at {checked.manifest.created}" if checked.manifest.created else "when the archive was made"
+    created = checked.manifest.created
+    when = f"at {created}{_age(created, now)}" if created else "when the archive was made"
     if checked.point:
         when = f"at raft log entry {checked.point.index} (restore_at: {options.at})"
-    steps = [f"The restore will make {host} the first manager of swarm {checked.cluster_id} as it was {when}"]
+    steps = [
+        f"The restore will make {restoration.host} the first manager of swarm {checked.cluster_id} as it was {when}"
+    ]
     if host_state != "inactive":
-        steps.append("quarantine the existing swarm state")
+        steps.append("set its present swarm state aside")
     if checked.moved_from:
         steps.append(f"change the manager's address from {checked.moved_from} to {checked.address}")
-    others = "bring the managers and workers of the inventory back" if options.join else "join no further host"
-    has_workers = any(info.cluster_id == checked.cluster_id for info in workers.values())
-    sentences = [f"{', '.join(steps)}, and {others}."]
-    if has_workers and checked.moved_from:
-        sentences.append("Surviving workers may need an engine restart to learn that address.")
-    if has_workers:
-        sentences.append(MAY_RESTART)
-    return " ".join(sentences)
+    if not options.join:
+        steps.append("join no further host")
+    *first, last = steps
+    return f"{', '.join(first)}, and {last}." if first else f"{last}."
+
+
+def _age(created: str, now: float) -> str:
+    try:
+        return f" ({age_text(now - moment(created))} ago)"
+    except ValueError:  # a restore does not depend on this field of the manifest
+        return ""
+
+
+def worker_restarts(checked: RestoreResult, workers: HostInfos) -> list[str]:
+    """Say why the engines of surviving workers may restart."""
+    if not any(info.cluster_id == checked.cluster_id for info in workers.values()):
+        return []
+    moved = ["Surviving workers may need an engine restart to learn that address."] if checked.moved_from else []
+    return [*moved, MAY_RESTART]
 
 
 def add_completion(restore: RestorePlan, host: str, changes: t.Sequence[str]) -> None:
@@ -61,24 +73,36 @@ def rotation_line(*, applies_archive: bool) -> str:
     """Announce the rotation with which the run ends."""
     condition = "" if applies_archive else " if it is still that of the archive"
     return (
-        f"Will rotate the unlock key{condition}. Saved copies of the key or the escrow will then open neither the "
-        "managers nor later backups. To keep the key, add -e restore_rotate_unlock_key=false"
+        f"Will rotate the unlock key{condition}, so you must save the escrow again. "
+        "To keep the key, add -e restore_rotate_unlock_key=false"
     )
 
 
 def outcome(source: str, *, applied_archive: bool, was_restored: bool, restored_data: bool) -> str:
-    """Continue "swarm ID" in the verdict. `was_restored` is whether an earlier run has applied the same archive."""
+    """Continue "Swarm ID" in the verdict. `was_restored` is whether an earlier run has applied the same archive."""
     if applied_archive or (was_restored and restored_data):
         return f"was restored from {source}"
     return f"was already restored from {source}" if was_restored else "was already running"
 
 
-def trust_warnings(manifest: Manifest | None, restored: RestoreResult, infos: HostInfos) -> list[str]:
+def trust_notice(play: Play, manifest: Manifest | None) -> str:
+    """Mention credentials that may have been revoked, where nothing shows whether they were."""
+    return f"The root CA and join tokens return too. If you have rotated them since, {_renewal(play, manifest)}"
+
+
+def _renewal(play: Play, manifest: Manifest | None) -> str:
+    """Say how to rotate the root CA and the join tokens. That also rotates an unlock key, which needs an escrow."""
+    needs_escrow = manifest is not None and manifest.autolock and not play.has_escrow
+    first = "set up an escrow (swarm_escrow_file), and " if needs_escrow else ""
+    return f"{first}run after the restore: ansible-playbook quorate.swarm.renew_trust -e renew_trust_older_than=0"
+
+
+def trust_warnings(play: Play, manifest: Manifest | None, restored: RestoreResult) -> list[str]:
     """Warn about revoked credentials that are valid again, from a result of swarm_restore and the hosts before the restore."""
     archived_ca = manifest.cluster.root_ca_sha256 if manifest else None
     with_other_ca = [
         host
-        for host, info in infos.items()
+        for host, info in play.infos.items()
         if info.cluster_id == restored.cluster_id and info.state_directory.root_ca_sha256 not in (None, archived_ca)
     ]
     if archived_ca and with_other_ca:
@@ -87,11 +111,8 @@ def trust_warnings(manifest: Manifest | None, restored: RestoreResult, infos: Ho
         revoked = " and ".join(f"a revoked {role} join token" for role in restored.revoked_join_tokens)
     else:
         return []
-    return [
-        warning(
-            f"the archive brings back {revoked}. Whoever has such a token can join. Run after the restore: {_RENEW}"
-        )
-    ]
+    remedy = _renewal(play, manifest)
+    return [warning(f"the archive brings back {revoked}. Whoever has such a token can join, so {remedy}")]
 
 
 def caveats(restoration: Restoration, restore: RestorePlan) -> t.Iterator[str]:
@@ -105,12 +126,29 @@ def caveats(restoration: Restoration, restore: RestorePlan) -> t.Iterator[str]:
         names = ", ".join(volume.name or volume.id for volume in manifest.inventory.volumes)
         yield f"The archive has the definitions of these cluster volumes, not their data: {names}"
     if restore.other_keys and not restore.rotate:
-        yield (
-            f"The archive brings back the unlock key {' or '.join(restore.other_keys)}, which its manifest does not name. "
-            "Store the swarm's key before a manager restarts: docker swarm unlock-key"
+        yield to_do(
+            f"store the unlock key before a manager restarts. The archive has brought back the key "
+            f"{' or '.join(restore.other_keys)}, which its manifest does not name. To print it: docker swarm unlock-key"
         )
-    if manifest.autolock and restoration.options.rotate_unlock_key and not restore.rotate:
-        yield (
-            "the unlock key was not rotated, because there is no escrow for the new key. Rotate it: "
-            "anyone with the archive and its key can read all secrets of the swarm"
+
+
+def add_unrotated_key(report: RestoreReport, play: Play, restoration: Restoration) -> None:
+    """Say in the verdict that the unlock key of the archive stays in use, and how to replace it."""
+    manifest = restoration.archive.manifest
+    if manifest is None or not manifest.autolock or report.rotate:
+        return
+    if not restoration.options.rotate_unlock_key:
+        report.verdict.append("  The unlock key was not rotated, as you have asked.")
+        return
+    if not play.has_escrow:
+        cause = f"there is no escrow for the new key. {SET_ESCROW}. Then run"
+    elif play.escrow_refusal:
+        cause = f"the escrow would not keep the new one: {play.escrow_refusal.cause}. Correct that, and run"
+    else:
+        cause = "of the errors of this run. Once all managers are back, run"
+    report.lines.append(
+        to_do(
+            "rotate the unlock key. Until then, anyone with the archive and its key can read all secrets. "
+            f"The unlock key was not rotated, because {cause}: {ROTATE_KEY}"
         )
+    )

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_sw
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.joins import Role
 
 #: Stands for the ID of a swarm where all keys of the escrow are tried.
 ANY = "any"
@@ -91,7 +92,7 @@ class ArchiveComparison(Plan):
     successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
     merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
-    joins: list[str] = dataclasses.field(default_factory=list)  #: lines on the hosts that will join
+    joins: dict[str, Role] = dataclasses.field(default_factory=dict)  #: the hosts that will join
     strangers: list[str] = dataclasses.field(default_factory=list)  #: warnings of those that replace no node
     engine_warnings: list[str] = dataclasses.field(default_factory=list)  #: for the plan, and again for the report
     lost_nodes: list[str] = dataclasses.field(default_factory=list)  #: IDs of the nodes that cannot come back

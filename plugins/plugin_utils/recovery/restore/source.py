@@ -55,7 +55,8 @@ def choose_backup(play: Play, search: BackupSearch) -> RestoreSource:
     if not archives and not points:
         cause = ". ".join(["no manager, destination or data repository of the inventory has a backup", *unread])
         remedy = (
-            "Set swarm_copies or swarm_data_repository as for the backup, or name an archive with -e swarm_archive=PATH"
+            "Set swarm_copies or swarm_data_repository as for the backup. If you have an archive on the controller, "
+            "add -e swarm_archive=PATH"
         )
         raise Refused("restore a swarm", cause, remedy)
     newest = {cluster_id: archive.name for cluster_id, archive in archives.items()}

@@ -17,6 +17,7 @@ from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_escrow import ARGUMENTS, ActionModule
 from ansible_collections.quorate.swarm.plugins.modules import swarm_escrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import BadEscrow, ProgramStore
 
 CLUSTER = "2jt0p6gm4hn0gyvm1wtvzf0f5"
 KEYS = ["SWMKEY-1-" + base64.b64encode(bytes([number]) * 32).decode().rstrip("=") for number in range(3)]
@@ -93,7 +94,7 @@ def test_documentation_is_that_of_the_options() -> None:
     assert plain == {name: {k: v for k, v in option.items() if k in fields} for name, option in ARGUMENTS.items()}
 
 
-def test_a_mistyped_file_is_named_with_the_one_that_exists(tmp_path, monkeypatch):
+def test_a_mistyped_file_is_named_without_guessing_another_swarms_file(tmp_path, monkeypatch):
     run(tmp_path / "unlock_keys.json", cluster_id=CLUSTER, keys=KEYS)
     warnings = []
     monkeypatch.setattr("ansible.utils.display.Display.warning", lambda self, text: warnings.append(text))
@@ -102,5 +103,17 @@ def test_a_mistyped_file_is_named_with_the_one_that_exists(tmp_path, monkeypatch
     run(tmp_path / "unlock-keys.json")
     run(tmp_path / "nowhere/unlock_keys.json")
     assert f"{tmp_path}/unlock-keys.json does not exist" in warnings[0]
-    assert f"Did you mean {tmp_path}/unlock_keys.json?" in warnings[0]
+    assert "unlock_keys.json" not in warnings[0]
     assert "Its directory does not exist either" in warnings[1]
+
+
+def test_the_remedies_for_a_missing_escrow_and_program(tmp_path):
+    assert "Set swarm_escrow_file or swarm_escrow_program" in run(None, cluster_id=CLUSTER, keys=KEYS)["msg"]
+    assert run(tmp_path / "keys.json", cluster_id=CLUSTER, keys=KEYS)["changed"]
+
+    program = tmp_path / "escrow"
+    program.write_text("#!/bin/sh\n")
+    with pytest.raises(BadEscrow, match="Set swarm_escrow_program to an executable file"):
+        ProgramStore(program).read()
+    program.chmod(0o700)
+    assert not ProgramStore(program).read()

@@ -183,6 +183,9 @@ def test_a_failure_names_what_the_operator_types() -> None:
     assert plugin.run(task_vars={})["msg"] == (
         "Set restore_replace_state or restore_allow_other_cluster, and look at swarm_unlock_keys; restore_move_address"
     )
+    plugin = Runner("swarm_restore", {}, lambda options: {"failed": True, "msg": "Set move_address to move it"})
+    plugin._task._role = SimpleNamespace(_role_name="restore", _role_collection="quorate.swarm")
+    assert plugin.run(task_vars={})["msg"] == "Add -e restore_move_address=true to move it"
     plugin = Runner("swarm_node", {}, lambda options: {"failed": True, "msg": "give wait_timeout more seconds"})
     plugin._task._role = SimpleNamespace(_role_name="swarm", _role_collection="quorate.swarm")
     assert plugin.run(task_vars={})["msg"] == "give swarm_wait_timeout more seconds"

@@ -28,6 +28,10 @@ FILTERS = {**quorum.FilterModule().filters(), **old_filters.FilterModule().filte
 MESSAGES = ("problem", "reasons", "what", "remedy", "lines", "failures")
 #: All other strings must be equal, except for these phrases.
 REWORDED = {
+    "removed on the manager": "removed",
+    "opens with uk1:new alone": "opens only with uk1:new",
+    ", not with uk1:new alone": ", although only uk1:new should open it",
+    "is not sealed": "is not encrypted",
     "1 secrets": "1 secret",
     "the key rotated": "the key was rotated",
     "autolock switched": "autolock was switched",

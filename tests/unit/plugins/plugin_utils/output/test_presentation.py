@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import present
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import failed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 
 PLAN = Plan(lines=["m1\nis down"], intent="Will restore m2.")
@@ -41,3 +42,8 @@ def test_a_failed_check_never_reads_as_passed(stats):
     shown = present("restore", Plan(intent="Will restore.", failures=["No key."], stats=stats), play(confirmed=False))
     assert "passed" not in str(shown)
     assert shown.result["failed"] and not shown.result.get("confirmation_required")
+
+
+def test_a_plan_that_skips_a_swarm_does_not_read_as_passed():
+    shown = present("maintain", Plan(intent="Will patch.", lines=[failed("no quorum")]), play(confirmed=False))
+    assert "passed" not in str(shown) and shown.result["confirmation_required"]

@@ -152,7 +152,7 @@ def test_copies_that_make_no_sense_are_refused_before_anything_is_done() -> None
         (MADE, "/srv/a.tar.gz (1.23 MB, sha256 abababababababab…), engine down for 3.2 s, 14 s in all"),
         (
             {**MADE, "downtime": 0, "removed": ["/srv/b", "/srv/c"]},
-            "/srv/a.tar.gz (1.23 MB, sha256 abababababababab…), engine not stopped, 14 s in all, 2 older removed",
+            "/srv/a.tar.gz (1.23 MB, sha256 abababababababab…), engine not stopped, 14 s in all, 2 older removed on the manager",
         ),
         ({"archive": "/srv/a.tar.gz", "changed": True}, "would be written to /srv/a.tar.gz"),
     ],
@@ -180,10 +180,9 @@ def test_a_copy_that_failed_is_a_failure_that_names_the_archive_and_is_not_made_
     options = {"swarm_copies": ["/srv/b", STORE], "swarm_metrics_directory": "/srv/metrics"}
     answer = told(fleet(w1=info("w1", "worker")), {"m2": MADE}, copies=copies, **options)
     (line,) = answer.failures
-    assert (
-        ", copied to /srv/b on the controller; FAILED afterwards: Could not copy a.tar.gz to /srv/a on w1: no room"
-        in line
-    )
+    assert "FAILED: Could not copy a.tar.gz to /srv/a on w1: no room" in line
+    assert answer.verdict[0].endswith("but the archive was NOT copied to /srv/a on w1.")
+    assert "  Copied to /srv/b on the controller" in answer.verdict
     assert "It is kept as /srv/a.tar.gz on m2" in line
     assert answer.stats
     assert (answer.stats.good, answer.stats.retry) == (False, [])
@@ -223,7 +222,7 @@ def test_a_leadership_that_could_not_be_handed_over_is_the_cause() -> None:
         (
             fleet(m4=UNREACHABLE),
             [],
-            "host m4: FAILED: the host cannot be reached, and no swarm that was found knows it",
+            "host m4: FAILED: the host cannot be reached. If it belongs to another swarm, this run has missed that swarm",
         ),
         (fleet(w1=info("w1", "worker")), ["w1"], "host w1: FAILED: it was named, but it is a worker"),
         (fleet(), ["typo"], "host typo: FAILED: it was named, but it is not a manager of this play"),
@@ -283,7 +282,7 @@ def test_an_engine_that_would_not_start_again_is_not_stopped():
 
 def test_refuse_never_stops_the_leader():
     assert taken(fleet(), hosts=["m1"], leader="refuse") == []
-    assert "set backup_leader to step_down or stop" in told(fleet(), {}, hosts=["m1"], leader="refuse").failures[0]
+    assert "add -e backup_leader=step_down" in told(fleet(), {}, hosts=["m1"], leader="refuse").failures[0]
     busy_followers = with_workloads(fleet(), [database()], running("db", "m2", "m3"))
     assert taken(busy_followers, leader="refuse") == ["m2"]
     assert auto(busy_followers, leader="refuse")[0] == {"m2": "hot"}

@@ -42,12 +42,14 @@ def test_one_manager_of_one_swarm_does_it() -> None:
     data = {
         "hosts": {},
         "lines": [],
+        "details": [],
         "refusals": [],
         "refused_services": [],
         "outdated": {},
         "strayed": {},
         "without_image": [],
         "read_paths": [],
+        "kept_offers": {},
         "dependent": [],
         "cluster_id": "",
     }

@@ -131,7 +131,11 @@ def test_workers_that_come_back_are_waited_for_and_the_others_join() -> None:
     ("infos", "host", "words"),
     [
         ({"m1": info("m1", "quorum_lost")}, "", "no manager has a quorum (m1: the quorum is lost)"),
-        ({"m1": leader([node("m1")]), "m2": info("m2", of="red", nodes=[node("m2")])}, "", "Set bring_nodes_back_host"),
+        (
+            {"m1": leader([node("m1")]), "m2": info("m2", of="red", nodes=[node("m2")])},
+            "",
+            "-e bring_nodes_back_host=m2",
+        ),
         ({"m1": leader([node("m1")])}, "m7", "m7, but it is not a host of this run"),
         ({"m1": leader([node("m1")]), "m2": info("m2", nodes=[node("m2")])}, "", "there are two swarms"),
     ],

@@ -98,4 +98,4 @@ def test_an_unloaded_state_without_a_quorum_needs_the_recovery():
 
 def test_a_rotation_names_a_stale_entry():
     (failure,) = rotate_unlock_key.report(test_rotate_unlock_key.seen(with_stale_entry())).failures
-    assert "m3 (id-old): another manager answers at its raft address. Run quorate.swarm.health" in failure
+    assert "m3 (id-old): another manager answers at its raft address. To see how to remove that stale entry" in failure

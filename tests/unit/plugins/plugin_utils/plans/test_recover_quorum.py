@@ -108,15 +108,16 @@ def test_in_check_mode_nothing_follows() -> None:
 
 def test_a_run_that_may_not_force_says_what_it_has_done() -> None:
     found = module.plan(play({"m1": manager(1)}, "id-m2", "id-m3", started={"m1": "started"}, force=False))
-    assert "Nothing was changed, apart from starting or unlocking engines." in found.failures[0]
+    assert "No new cluster was forced" in found.failures[0]
 
 
 @pytest.mark.parametrize("lost", [[], ["m2"], ["m2", "m33"]])
 def test_a_manager_that_cannot_be_reached_has_to_be_named(lost: list[str]) -> None:
-    assert (
-        "m3: the host cannot be reached; if it is permanently powered off or wiped, name it in recover_quorum_lost_managers"
-        in refused({"m1": manager(1), "m2": UNREACHABLE, "m3": UNREACHABLE}, *lost)
-    )
+    refusal = refused({"m1": manager(1), "m2": UNREACHABLE, "m3": UNREACHABLE}, *lost)
+    if "m33" in lost:
+        assert "m3: the host cannot be reached; if it is permanently powered off or wiped, name it in" in refusal
+    else:
+        assert "with: -e recover_quorum_lost_managers=m2,m3" in refusal
 
 
 def test_a_manager_that_the_run_leaves_out_has_to_be_named() -> None:

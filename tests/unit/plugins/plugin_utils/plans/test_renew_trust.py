@@ -65,7 +65,7 @@ def test_what_is_young_stays(days: float, options: dict[str, Any], cluster: dict
 
 
 def test_the_escrow_is_needed_for_an_unlock_key_only() -> None:
-    with pytest.raises(Refused, match="Set swarm_escrow_file"):
+    with pytest.raises(Refused, match="set swarm_escrow_file"):
         renew_trust.plan(asked(looked(), swarm_escrow_file=""))
     answer = renew_trust.plan(asked(looked(cluster={"autolock": False}), swarm_escrow_file=""))
     assert (answer.steps, answer.unlock_keys) == ({"m1": "blue"}, {})
@@ -87,7 +87,10 @@ WORKER = node("w1", role="worker")
     ("infos", "reason"),
     [
         (looked(w1=UNREACHABLE), "w1: the host cannot be reached"),
-        (looked(x9=UNREACHABLE), "x9: the host cannot be reached, and no swarm that was found knows it"),
+        (
+            looked(x9=UNREACHABLE),
+            "x9: the host cannot be reached. If it belongs to another swarm, this run has missed that swarm",
+        ),
         (looked(m3=info("m3", "locked")), "m3: it is locked"),
         (listed(*MANAGERS, {**WORKER, "state": "down"}), "node w1 (id-w1) is down"),
         (listed(*MANAGERS[:2], node("m3", manager=LOST), WORKER), "node m3 (id-m3) is unreachable"),

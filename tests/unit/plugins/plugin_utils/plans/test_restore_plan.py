@@ -70,7 +70,7 @@ def play(infos: Json, *, checked: Json | None = None, **options: Any) -> Play:
 @pytest.mark.parametrize(
     ("options", "words"),
     [
-        ({"host": ""}, "no host is named. Set restore_host"),
+        ({"host": ""}, "no host is named. To choose the first manager, add -e restore_host=HOST"),
         ({"host": "m7"}, "m7 is not a manager or worker of this run"),
         ({"host": "m2"}, "m2: the host cannot be reached"),
         ({"swarm_expect": [{"query": "length(nodes", "is": 3}]}, "it is not valid JMESPath"),
@@ -83,7 +83,7 @@ def test_options_that_make_no_sense_are_refused(options: Json, words: str) -> No
 
 
 def test_a_confirmed_run_must_name_its_backup() -> None:
-    with pytest.raises(Refused, match="Set swarm_archive"):
+    with pytest.raises(Refused, match="Run again without restore_confirmed"):
         module.search(play(FRESH, swarm_archive="", confirmed=True))
 
 
@@ -139,10 +139,7 @@ def test_a_key_that_opens_nothing_is_named_as_it_is_typed() -> None:
 def test_it_is_restored_when_all_others_are_proven_stopped() -> None:
     found = module.plan(play({**FRESH, "m2": info("m2", "daemon_down")}))
     assert (found.through, found.restore, found.tidy) == ("m1", True, False)
-    assert found.intent == (
-        "The restore will make m1 the first manager of swarm blue as it was at 2026-01-31, and bring the managers and "
-        "workers of the inventory back."
-    )
+    assert found.intent == "The restore will make m1 the first manager of swarm blue as it was at 2026-01-31."
     assert found.lines[0] == "verified as stopped or outside this swarm: m2"
     checked = module.plan(dataclasses.replace(play(FRESH), check=True))
     assert (checked.through, checked.restore) == ("", False)
@@ -153,7 +150,7 @@ def test_it_is_restored_when_all_others_are_proven_stopped() -> None:
     [
         (
             {"m2": UNREACHABLE},
-            "m2: the host cannot be reached; if it is permanently powered off or wiped, name it in restore_lost",
+            "with: -e restore_lost_managers=m2",
         ),
         ({"m2": info("m2", "quorum_lost")}, "m2: its engine runs as a member of swarm blue"),
         ({"m2": FRESH["m2"], "w1": info("w1", "locked")}, "w1: its engine runs as a member of swarm blue"),
@@ -187,8 +184,8 @@ def test_a_worker_is_not_fenced_whatever_its_group(host: str, state: str) -> Non
     [
         (worker(root_ca="new"), [], "WARNING: the archive brings back a revoked root CA"),
         (worker(), ["manager"], "WARNING: the archive brings back a revoked manager join token"),
-        (worker(), [], "If you rotated them since"),
-        (worker(of="red", root_ca="new"), [], "If you rotated them since"),
+        (worker(), [], "If you have rotated them since"),
+        (worker(of="red", root_ca="new"), [], "If you have rotated them since"),
     ],
 )
 def test_revoked_credentials_are_named(survivor: Json, tokens: list[str], words: str) -> None:

@@ -70,7 +70,7 @@ def test_the_leader_puts_the_key_into_the_escrow() -> None:
 
 
 def test_it_refuses_without_an_escrow() -> None:
-    with pytest.raises(Refused, match="Set swarm_escrow_file"):
+    with pytest.raises(Refused, match="set swarm_escrow_file"):
         rotation.plan(seen(fleet(), swarm_escrow_file=""))
 
 
@@ -92,8 +92,10 @@ def test_a_manager_that_is_away_has_to_be_named(lost: dict[str, Any] | None, rea
     assert rotation.plan(seen(infos)).steps == {}
     (failure,) = rotation.report(seen(infos)).failures
     remedy = "Bring it back" if lost else "Include it in the play"
+    if "locked" in reason:
+        remedy = "Unlock it first: ansible-playbook quorate.swarm.unlock"
     assert f"manager m3 (id-m3): {reason}. {remedy}" in failure
-    assert "name it in rotate_unlock_key_missing_managers" in failure
+    assert f"add -e rotate_unlock_key_missing_managers={'m3' if lost else 'id-m3'}" in failure
     assert rotation.plan(seen(infos, missing_managers=[name])).steps == {"m1": "blue"}
     assert rotation.report(seen(infos, missing_managers=[name])).failures == []
 
@@ -159,12 +161,12 @@ LATE = {"sealed": True, "opened_by": [OLD], "proven": False}
 @pytest.mark.parametrize(
     ("answer", "reason"),
     [
-        (shows(NEW, key_file=LATE), f"its key file opens with {OLD}, not with {NEW} alone"),
+        (shows(NEW, key_file=LATE), f"its key file opens with {OLD}, although only {NEW} should open it"),
         (
             shows(NEW, key_file={**LATE, "opened_by": []}),
-            f"opens with no key that was tried, not with {NEW} alone",
+            f"opens with no key that was tried, although only {NEW} should open it",
         ),
-        (shows(NEW, key_file={**LATE, "sealed": False}), f"is not sealed, not with {NEW} alone"),
+        (shows(NEW, key_file={**LATE, "sealed": False}), f"is not encrypted, although only {NEW} should open it"),
         (shows(OLDER), f"its engine reports a different key, {OLDER}"),
         (UNREACHABLE, "Failed to connect"),
         ({"failed": True, "msg": "no quorum"}, "no quorum"),
@@ -219,13 +221,13 @@ def test_a_new_key_that_is_not_in_the_escrow_is_a_failure() -> None:
         (
             {},
             False,
-            f"the key was rotated from {OLD} to {NEW}; the key file of m1, m2, m3 opens with {NEW} alone; {OLD} retired",
+            f"the key was rotated from {OLD} to {NEW}; the key file of m1, m2, m3 opens only with {NEW}; {OLD} retired",
         ),
         ({"proof": {}}, True, f"the key would be rotated from {OLD}; nothing was changed"),
         (
             {"made": {"m1": {"change": "disable", "unlock_key_fingerprint": None}}, "proof": all_say(shows(None))},
             False,
-            f"autolock was switched off; the last key was {OLD}; the key file of m1, m2, m3 is not sealed; {OLD} retired",
+            f"autolock was switched off; the last key was {OLD}; the key file of m1, m2, m3 is not encrypted; {OLD} retired",
         ),
         (
             {
@@ -233,7 +235,7 @@ def test_a_new_key_that_is_not_in_the_escrow_is_a_failure() -> None:
                 "made": {"m1": {"change": "enable", "unlock_key_fingerprint": NEW}},
             },
             False,
-            f"autolock was switched on, with the key {NEW}; the key file of m1, m2, m3 opens with {NEW} alone",
+            f"autolock was switched on, with the key {NEW}; the key file of m1, m2, m3 opens only with {NEW}",
         ),
     ],
 )

@@ -55,7 +55,7 @@ def test_the_restore_host_gets_the_data_of_the_archived_manager(point):
 
 def test_identity_and_name_of_the_archived_manager_are_not_split():
     infos = {"m1": fresh("m1"), "m2": fresh("m2")}
-    with pytest.raises(Refused, match="Set restore_host=m1, or add m1=m2 to restore_nodes"):
+    with pytest.raises(Refused, match="Add -e restore_host=m1. If m2 really replaces m1, add m1=m2 to restore_nodes"):
         replacements.succession_of(play(infos), "m2", MANIFEST, POINT)
     assert replacements.succession_of(play(infos, nodes={"m1": "m2"}), "m2", MANIFEST, POINT).hosts == {"id-m1": "m2"}
 

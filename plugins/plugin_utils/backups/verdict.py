@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The lines with which a backup of the swarm state ends."""
+
+from __future__ import annotations
+
+import posixpath
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import removed_copies
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.manager_choice import ManagerChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import (
+    archive_copy_lines,
+    unlock_key_lines,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+
+
+def backup_verdict(
+    play: Play, choice: ManagerChoice, backup: BackupResult, copies: t.Sequence[CopyResult], services: str
+) -> list[str]:
+    """Say how one swarm was backed up, where its archive is, and what a restore needs besides.
+
+    Args:
+        play: With the settings of the archived manager.
+        services: A sentence from the check of the applications; empty after a hot backup.
+    """
+    host = str(choice.swarm.host)
+    headline = (
+        f"Swarm {choice.swarm.cluster_id} was backed up on {host} ({choice.method}, {(backup.size or 0) / 1e6:.2f} MB)"
+    )
+    if failed := [copy.target for copy in copies if copy.problem]:
+        headline += f", but the archive was NOT copied to {' and '.join(failed)}"
+    directory, name = posixpath.split(backup.archive)
+    removed = removed_copies(play, host)
+    details = [
+        _effects(choice, backup, services),
+        f"Archive: {name}",
+        f"Stored in {directory} on {host}{_removals(backup.removed)}",
+        *(f"Copied to {copy.target}{_removals(removed.get(copy.target))}" for copy in copies if not copy.problem),
+        *unlock_key_lines(play, backup.manifest),
+        *archive_copy_lines(play, copy_plan(play)),
+    ]
+    return [f"{headline}.", *(f"  {line}" for line in details)]
+
+
+def _effects(choice: ManagerChoice, backup: BackupResult, services: str) -> str:
+    """Say what the backup has stopped."""
+    if choice.method == "hot":
+        return f"Docker was not stopped, because {choice.reason}." if choice.reason else "Docker was not stopped."
+    outages = "".join(f", and {outage.name} for {outage.seconds} s" for outage in backup.interrupted or ())
+    return f"Docker was stopped there for {backup.downtime or 0:.1f} s{outages}. {services}".rstrip()
+
+
+def _removals(removed: t.Sequence[str] | None) -> str:
+    return f" ({counted(len(removed), 'older archive')} removed)" if removed else ""

@@ -249,7 +249,7 @@ def test_a_manager_that_is_cut_off_meanwhile(lab: Lab, playbook: RunPlaybook, es
     """Everything was there when the guards looked. Nothing is retired that nobody has proven on every disk."""
     name = next(name for name in MANAGERS if name != leader(lab.hosts["m1"]))
     run_rotation = partial(rotate, lab, playbook, escrow, check_rc=False, swarm_wait_timeout=10)
-    with halted_before("Change the key*", run_rotation, escrow.directory) as (dummy, go_on):
+    with halted_before("Change the unlock key*", run_rotation, escrow.directory) as (dummy, go_on):
         lab.partition([name])
         run = go_on()
     new, old = keys(escrow)[0]
@@ -332,7 +332,7 @@ def test_the_new_key_survives_a_kill_of_controller_and_module(lab: Lab, playbook
     """The controller and the module that changes the key die together, at the same moment; and all managers a moment later."""
     before = current_key(lab)
     run_rotation = partial(rotate, lab, playbook, escrow, check_rc=False)
-    with halted_before("Change the key*", run_rotation, escrow.directory) as (controller, go_on):
+    with halted_before("Change the unlock key*", run_rotation, escrow.directory) as (controller, go_on):
         assert [entry["key"] for entry in escrow.entries()] == [before], "the old key is kept first"
 
         def die() -> None:

@@ -117,6 +117,12 @@ done
 """
 
 
+def _library_folders(root: Path) -> list[Path]:
+    """Return the folders of unpacked libraries, relative to the root. A new C library would not suit the host's loader."""
+    folders = (folder for pattern in _LIBRARIES for folder in root.glob(pattern))
+    return [folder.relative_to(root) for folder in folders if not (folder / "libc.so.6").exists()]
+
+
 class PrivateEngine:
     """An engine in a folder. Use it in a `with` statement.
 
@@ -139,7 +145,7 @@ class PrivateEngine:
         self._prefixes = [f"{address}/{128 if ':' in address else 32}" for address in sorted(set(addresses))]
         self._hostname = hostname
         self._limit = limit
-        libraries = [path.relative_to(root) for pattern in _LIBRARIES for path in root.glob(pattern)] if root else []
+        libraries = _library_folders(root) if root else []
         if root and folder in root.parents:
             root = _FOLDER_INSIDE / root.relative_to(folder)
         own = [str(root / place) for place in ("usr/sbin", "usr/bin")] if root else []

@@ -105,6 +105,8 @@ def test_programs_of_another_engine_come_first(path: str, folder: Path, tmp_path
 @pytest.mark.parametrize("place", ["usr/lib/x86_64-linux-gnu", "usr/lib64"])
 def test_unpacked_libraries_are_named_as_the_engine_sees_them(path: str, folder: Path, tmp_path: Path, place) -> None:
     (folder / "packages" / place).mkdir(parents=True)
+    (folder / "packages/lib64").mkdir()
+    (folder / "packages/lib64/libc.so.6").touch()
     script = f'#!/bin/sh\necho "$ENGINE_LIBRARIES,$LD_LIBRARY_PATH" >{tmp_path}/seen\n'
     (tmp_path / "bin/unshare").write_text(script)
     with module.PrivateEngine(folder, addresses=[], hostname="m1", limit=60, root=folder / "packages"):

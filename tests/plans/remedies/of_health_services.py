@@ -96,7 +96,7 @@ cured_in(
 no_remedy("asks for a later check, and cures nothing", APPLICATIONS + "tasks.py", "in three minutes")
 no_remedy("points to a listing, and cures nothing", CHECKS + "data_backups.py", "To see which points are affected")
 tested_by(
-    "tests/unit/plugins/plugin_utils/data/restore/test_lost_swarm.py::test_a_reader_on_a_host_without_its_path_fails",
+    "tests/scenarios/test_other_content.py::test_readers_get_their_chosen_backup_and_are_not_left_on_an_empty_path",
     APPLICATIONS + "readers.py",
     "list the path in swarm_shared_volumes",
 )

@@ -150,7 +150,7 @@ def test_a_reader_on_a_host_without_its_path_fails(node, shared, fails):
     play = data_play(app("player", mount("/srv/music", ReadOnly=True), on=[node]), swarm_shared_volumes=shared)
     failures = list(misplaced_readers(Observation(play, *swarms_of(play.infos)), plan.read_paths))
     assert len(failures) == fails
-    assert all("add the constraint node.hostname==w1 " in failure for failure in failures)
+    assert all("--constraint-add node.hostname==w1 player" in failure for failure in failures)
 
 
 @pytest.mark.parametrize("choice", ["fail", "set_aside"])

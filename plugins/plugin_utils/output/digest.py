@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import threading
 import typing as t
@@ -54,6 +55,7 @@ class Digest:
     node_names: list[list[str]] = dataclasses.field(default_factory=list)  #: pairs of host name and inventory name
     services: list[str] = dataclasses.field(default_factory=list)  #: their names, which must not be taken for nodes
     swarms: list[str] = dataclasses.field(default_factory=list)  #: the cluster IDs of the hosts
+    named_nodes: list[str] = dataclasses.field(default_factory=list)  #: the IDs of those with a host name of their own
 
     def texts(self) -> list[str]:
         """Return all lines that are no row of a table."""
@@ -89,7 +91,7 @@ def digest_of(plan: Plan, names: Digest, heading: str, complete: t.Callable[[str
     def finish(text: str) -> str:
         return complete(printable(text))
 
-    digest = Digest(node_names=list(names.node_names), services=names.services, swarms=names.swarms)
+    digest = dataclasses.replace(names, node_names=list(names.node_names), parts=[], problems=[])
     digest.verdict = [finish(line) for line in plan.verdict]
     digest.closing_warnings = [Part(finish(line), severity=Severity.WARNING) for line in plan.closing_warnings]
     if step := plan.next_step:
@@ -134,4 +136,6 @@ def names_of(play: Play) -> Digest:
             pairs.append([node.hostname, hosts.get(node.id, "")])
     services = {service.name for info in infos.values() for service in info.facts.services or ()}
     swarms = {info.cluster_id for info in infos.values() if info.cluster_id}
-    return Digest(node_names=pairs, services=sorted(services), swarms=sorted(swarms))
+    hostnames = collections.Counter(node.hostname for node in nodes.values())
+    named = [node.id for node in nodes.values() if hostnames[node.hostname] == 1]
+    return Digest(node_names=pairs, services=sorted(services), swarms=sorted(swarms), named_nodes=named)

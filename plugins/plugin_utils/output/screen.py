@@ -51,6 +51,7 @@ class Screen:
         """Note the nodes, services and swarms of a plan, before any of its lines is printed."""
         self.names.learn(digest.node_names, digest.services)
         self._identifiers.learn(digest.swarms, digest.texts())
+        self._identifiers.learn_nodes(digest.named_nodes)
 
     def say(self, text: str, tone: Tone = Tone.PLAIN, *, verbatim: bool = False) -> None:
         """Print text that may come from a host. Further lines are indented, so that they cannot pass for ours."""

@@ -47,7 +47,7 @@
         __swarm_holding: "{{ __rejoin_manager_plan }}"
       when: __rejoin_manager_plan.holds | length > 0
 
-    - name: Demote the manager
+    - name: Demote the manager through another one
       quorate.swarm.swarm_node:
         node: "{{ __rejoin_manager_node.id }}"
         role: worker

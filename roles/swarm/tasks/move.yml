@@ -91,7 +91,7 @@
     __swarm_holding: "{{ __swarm_move }}"
   when: __swarm_move.holds | length > 0
 
-- name: Demote the manager
+- name: Demote the manager through another one
   quorate.swarm.swarm_node:
     node: "{{ __swarm_move.demote }}"
     role: worker

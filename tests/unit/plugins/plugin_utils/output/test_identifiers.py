@@ -45,3 +45,9 @@ def test_a_swarm_keeps_its_id_if_the_hosts_are_in_another():
     identifiers = Identifiers()
     identifiers.learn([BLUE])
     assert identifiers.shorten(f"Swarm {RED} has 2 archives") == f"Swarm {RED} has 2 archives"
+
+
+def test_only_a_node_with_a_name_of_its_own_loses_its_id():
+    identifiers = Identifiers()
+    identifiers.learn_nodes(["id-w1"])
+    assert identifiers.shorten("w1 (id-w1) and m3 (id-old) are down (cold)") == "w1 and m3 (id-old) are down (cold)"

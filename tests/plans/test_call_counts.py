@@ -40,7 +40,7 @@ EXPECTED = {
     "restore": (
         "restore",
         CASES["restore"],
-        103,
+        104,
         {
             "archive_copy": 1,
             "archive_fetch": 1,
@@ -56,7 +56,7 @@ EXPECTED = {
     "restore with data": (
         "restore",
         restore_with_data,
-        107,
+        108,
         {
             "archive_copy": 1,
             "archive_fetch": 1,

@@ -19,6 +19,11 @@
       quorate.swarm.swarm_handlers:
         tasks_file: "{{ lookup('quorate.swarm.setting', 'maintain_tasks') | realpath }}"
 
+    - name: Stop if that has failed on any host
+      ansible.builtin.import_tasks: ../../swarm/tasks/stop_all.yml
+      vars: # noqa var-naming[no-role-prefix]
+        __swarm_needed_hosts: "{{ ansible_play_hosts_all | reject('in', __swarm_entry.dropped | default([])) | list }}"
+
 - name: Check the health of every swarm
   ansible.builtin.include_role:
     name: quorate.swarm.health
@@ -51,6 +56,11 @@
   when:
     - inventory_hostname in __maintain_plan.nodes
     - not (lookup('quorate.swarm.setting', 'maintain_confirmed') | bool or ansible_check_mode)
+
+- name: Stop if that has failed on any host
+  ansible.builtin.import_tasks: ../../swarm/tasks/stop_all.yml
+  vars: # noqa var-naming[no-role-prefix]
+    __swarm_needed_hosts: "{{ __maintain_plan.nodes | list }}"
 
 - name: Resume the nodes that an earlier run left in maintenance
   ansible.builtin.include_tasks: round.yml

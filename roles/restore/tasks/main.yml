@@ -67,6 +67,11 @@
   ansible.builtin.include_tasks: identify.yml
   when: inventory_hostname == __restore_source.reader
 
+- name: Stop if that has failed on any host
+  ansible.builtin.import_tasks: ../../swarm/tasks/stop_all.yml
+  vars: # noqa var-naming[no-role-prefix]
+    __swarm_needed_hosts: "{{ [__restore_source.reader] | select | list }}"
+
 - name: Check the options
   quorate.swarm.swarm_plan:
     operation: restore

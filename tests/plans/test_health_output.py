@@ -5,10 +5,14 @@
 
 from __future__ import annotations
 
+from unittest import mock
+
 import pytest
 from cases import BLUE, KEY, RED
 from interpreter import Run
 from remedies.user import User
+from simulated.call import Failed
+from simulated_modules import MODULES
 
 
 @pytest.fixture
@@ -68,3 +72,13 @@ def test_a_working_manager_is_not_restarted_while_the_quorum_needs_it(user):
     attempt = user.run("health", health_remedy="restart", health_restart_hosts="m3", health_confirmed=True)
     assert "m3 will not be restarted: the swarm would lose its quorum" in attempt.output
     assert user.world.state("m3") == "manager"
+
+
+def test_a_failed_restart_is_not_called_done(user):
+    def refuse(call):
+        raise Failed("Could not restart the engine: its unit is masked.")
+
+    with mock.patch.dict(MODULES, swarm_engine=refuse):
+        attempt = user.run("health", health_remedy="restart", health_restart_hosts="w1", health_confirmed=True)
+    assert attempt.failed and "running again" not in attempt.output
+    assert "The repair of w1 has NOT finished" in attempt.output

@@ -19,7 +19,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import UNCERTAIN_STATE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import NodeHealth, SwarmHealth, SwarmSummary
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import STORE_KEY
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_names import hosts_named
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import failed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import (
@@ -32,6 +34,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms impo
 PAST_TENSE = {"restart": "restarted", "reboot": "rebooted", "replace": "replaced"}
 _DEFAULT_TIMEOUT = 180
 _POLL_SECONDS = 5
+_WITHOUT_KEY = (
+    "it would come back locked, and no escrow was seen to have the current unlock key. "
+    f"Set swarm_escrow_file if there is none, and store the key: {STORE_KEY}"
+)
 _SILENT_MANAGER = (
     "its host does not answer. To reboot the host with health_reboot_command, add -e health_remedy=reboot. "
     "To promote a worker in its place, add -e health_remedy=replace"
@@ -63,8 +69,14 @@ class RepairStep:
     delay: int  #: seconds between these retries
 
 
-def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles) -> tuple[list[RepairStep], list[str]]:
-    """Return the steps that the manager `actor` runs, and lines on their impact and on skipped managers."""
+def plan_repairs(
+    play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles, *, has_key: bool
+) -> tuple[list[RepairStep], list[str]]:
+    """Return the steps that the manager `actor` runs, and lines on their impact and on skipped managers.
+
+    Args:
+        has_key: Whether the escrow was seen to have the swarm's current unlock key.
+    """
     remedy = play.options_for(HealthOptions).remedy
     workloads = workloads_of(play, troubles.infos[actor], troubles.infos.values())
     seen = Observation(play, next(found for found in swarms_of(troubles.infos) if actor in found.infos))
@@ -74,6 +86,9 @@ def plan_repairs(play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles)
     named = hosts_to_restart(play, troubles)
     requested = [member for member in swarm.members if member.host in named and member not in broken]
     for member in [*broken, *requested]:
+        if member in requested and member.is_manager and swarm.autolock and not has_key:
+            lines.append(failed(f"{member.name} will not be restarted: {_WITHOUT_KEY}"))
+            continue
         replacement = ""
         if remedy == "replace":
             replacement = choose_replacement(swarm.nodes, member.node_id, {step.replacement for step in steps})

@@ -13,7 +13,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.repair import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import HealthResult, SwarmHealth
 
 
-def verdict_of(result: HealthResult, repairs: t.Sequence[RepairStep]) -> list[str]:
+def verdict_of(result: HealthResult, repairs: t.Sequence[RepairStep], unfinished: t.Sequence[RepairStep]) -> list[str]:
     """Return a line for each swarm, and one for the hosts with an error that belong to none."""
     lines = []
     for swarm in result.swarms:
@@ -22,6 +22,9 @@ def verdict_of(result: HealthResult, repairs: t.Sequence[RepairStep]) -> list[st
         )
     if not lines:
         return ["No swarm was found."]
+    if unfinished:
+        names = ", ".join(step.name for step in unfinished)
+        lines.append(f"The repair of {names} has NOT finished. This result is from before it.")
     if hosts := [other.host for other in result.others if other.problem]:
         lines.append(f"{counted(len(hosts), 'other host')} failed the check: {abridged(hosts)}.")
     return lines

@@ -55,6 +55,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
     Severity,
     detail,
     prefixed,
+    severity_of,
     with_brief,
     with_severity,
 )
@@ -186,7 +187,7 @@ def judge(play: Play) -> HealthResult:
     for swarm in swarms:
         own = play.for_hosts(swarm.infos)
         of_swarm = [*archives[swarm.cluster_id], *archives[None]]
-        results.append(assess(Context(own, swarm, of_swarm, _escrow_check(own, swarm), troubles)))
+        results.append(assess(Context(own, swarm, of_swarm, _escrow_check(own, swarm.infos), troubles)))
     blank = blank_managers(play)
     others = [
         _stray_host(host, troubles, problem or blank.get(host, ""))
@@ -301,12 +302,12 @@ def _archives_by_cluster(
     return archives
 
 
-def _escrow_check(play: Play, swarm: Swarm) -> EscrowCheck | None:
+def _escrow_check(play: Play, hosts: t.Iterable[str]) -> EscrowCheck | None:
     """Return the first result that includes the escrow, or else the first failure."""
     if not play.has_escrow:
         return None
     outcomes = play.outcomes("key", UnlockKeyResult)
-    checks = [EscrowCheck.of(outcomes[host]) for host in swarm.infos if host in outcomes]
+    checks = [EscrowCheck.of(outcomes[host]) for host in hosts if host in outcomes]
     return min(checks, key=lambda check: check.escrow is None, default=EscrowCheck())
 
 
@@ -324,7 +325,8 @@ def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
 
 
 @PLANNER.phase(
-    required=["health_result"], optional=["__health_remedy", "__health_repositories", "__swarm_applications"]
+    required=["health_result"],
+    optional=["__health_remedy", "__health_repositories", "__swarm_applications", "__swarm_now_running"],
 )
 def report(play: Play) -> HealthResult:
     """Add the printed report, the failures and the statistic to the result of judge()."""
@@ -334,15 +336,20 @@ def report(play: Play) -> HealthResult:
     failures = [*located.left_out, *_failures(play, result), *_broken_by_remedy(play)]
     swarms = [SwarmHealthStats.of(swarm) for swarm in result.swarms]
     stats = HealthStats(swarms, result.worst, result.others, result.unsettled, lines, failures)
-    verdict = verdict_of(result, _repair_steps(play))
+    verdict = verdict_of(result, *_repair_steps(play))
     return dataclasses.replace(result, lines=lines, failures=failures, stats=stats, verdict=verdict)
 
 
-def _repair_steps(play: Play) -> list[RepairStep]:
-    if play.options_for(HealthOptions).remedy == "none":  # any results are those of an earlier run in this play
-        return []
-    repairs = play.outcome("remedy", RemedyPlan).value or RemedyPlan()
-    return [step for steps in repairs.steps.values() for step in steps]
+def _repair_steps(play: Play) -> tuple[list[RepairStep], list[RepairStep]]:
+    """Return the repairs that were carried out, and those whose acting manager has failed and left the play."""
+    finished: list[RepairStep] = []
+    unfinished: list[RepairStep] = []
+    if play.options_for(HealthOptions).remedy != "none":  # else any results are those of an earlier run in this play
+        repairs = play.outcome("remedy", RemedyPlan).value or RemedyPlan()
+        for actor, steps in repairs.steps.items():
+            inspected = play.host_infos("now_running").get(actor)
+            (finished if inspected and not inspected.is_silent else unfinished).extend(steps)
+    return finished, unfinished
 
 
 def _fatal(play: Play, hosts: t.Iterable[str]) -> t.Container[str]:
@@ -463,7 +470,7 @@ def _inventory_errors(result: HealthResult) -> list[str]:
 
 @PLANNER.phase(
     required=["__health_info", "__health_plan", "health_result"],
-    optional=["__health_again", "__health_diagnosis"],
+    optional=["__health_again", "__health_diagnosis", "__health_key"],
     ignored=["__health_archives"],
 )
 def remedy(play: Play) -> RemedyPlan:
@@ -477,7 +484,8 @@ def remedy(play: Play) -> RemedyPlan:
         wanted = own.options_for(HealthOptions).remedy
         if not swarm.host or wanted == "none":
             continue
-        steps, lines = plan_repairs(own, swarm, swarm.host, troubles)
+        key = _escrow_check(own, hosts)
+        steps, lines = plan_repairs(own, swarm, swarm.host, troubles, has_key=bool(key and key.current_entry))
         try:
             play.adopt_settings(hosts, must_agree=bool(steps))
             if steps and play.lacks_confirmation(hosts):
@@ -490,6 +498,7 @@ def remedy(play: Play) -> RemedyPlan:
             repairs.left_out.append(f"swarm {swarm.cluster_id}: {error}")
             continue
         repairs.lines += lines
+        repairs.left_out += [line for line in lines if severity_of(line) is Severity.ERROR]
         if repaired := [step.name for step in steps if step.replaces or step.awaits_manager or step.is_requested]:
             names.setdefault(wanted, []).extend(repaired)
         if steps and not play.check:

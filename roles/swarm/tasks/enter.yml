@@ -41,6 +41,7 @@
     __swarm_joined: *none
     __swarm_late_outcome: *none
     __swarm_listed: *none
+    __swarm_now_running: *none
     __swarm_places: *none
     __swarm_reconnected: *none
     __swarm_released: *none

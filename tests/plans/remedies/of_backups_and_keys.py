@@ -165,3 +165,16 @@ tested_by(
     "plugin_utils/planning/host_info.py",
     "To free space safely",
 )
+
+
+@remedy("plugin_utils/health/repair.py", "Set swarm_escrow_file if there is none")
+def a_manager_restarts_only_once_its_key_is_stored(user, words):
+    user.world.add_swarm(RED, ["m1"], key=KEY)
+    restart = {"health_remedy": "restart", "health_restart_hosts": "m1", "health_confirmed": True}
+    refused = user.run("health", **restart)
+    assert refused.failed and user.world.state("m1") == "manager"
+    user.inventory["swarm_escrow_file"] = str(user.controller / "escrow.yml")
+    assert user.run("health", **restart).after(words) and user.world.state("m1") == "manager"
+    assert not user.paste(refused.after(words)).failed
+    assert "m1 is running again" in user.run("health", **restart).output
+    assert user.world.state("m1") == "manager"

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import pwd
-import time
+import sys
 from unittest import mock
 
 import pytest
@@ -17,6 +17,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFa
 
 RETRY = "returned error, retrying after 552.330144ms"
 STRANGER = 54321
+#: Like restic, it ends at SIGINT even if its parent ignores that. Otherwise it leaves the file "waited".
+RETRYING = (
+    f"exec {sys.executable} -c 'import signal, sys, time; signal.signal(signal.SIGINT, signal.SIG_DFL); "
+    'time.sleep(40); open(sys.argv[1], "w")\' "$(dirname "$0")/waited"'
+)
 
 
 def printing(tmp_path, lines, ending="exec sleep 60", timeout=50):
@@ -31,9 +36,9 @@ def printing(tmp_path, lines, ending="exec sleep 60", timeout=50):
 @pytest.mark.parametrize(
     ("request_", "file", "ending"),
     [
-        (f"Load(<snapshot/35cd78cc0b>, 0, 0) {RETRY}", "snapshots/35cd", "exec sleep 60"),
-        (f"List(lock) {RETRY}", "locks", "exec sleep 60"),
-        ("List(lock) failed", "locks", "exec sleep 60"),
+        (f"Load(<snapshot/35cd78cc0b>, 0, 0) {RETRY}", "snapshots/35cd", RETRYING),
+        (f"List(lock) {RETRY}", "locks", RETRYING),
+        ("List(lock) failed", "locks", RETRYING),
         ("Load(<snapshot/35cd78cc0b>, 0, 0) failed", "snapshots/35cd", "exit 1"),
         ("Load(<snapshot/35cd78cc0b>, 0, 0) failed", "snapshots/35cd", "exit 0"),
     ],
@@ -41,10 +46,9 @@ def printing(tmp_path, lines, ending="exec sleep 60", timeout=50):
 def test_a_file_of_another_user_is_named_with_its_owner_at_once(tmp_path, request_, file, ending):
     restic = printing(tmp_path, [f"{request_}: open {tmp_path}/{file}: permission denied"], ending)
     owner = pwd.getpwuid(os.geteuid()).pw_name
-    began = time.monotonic()
     with mock.patch("os.geteuid", return_value=STRANGER), pytest.raises(CopyFailed) as error:
         restic.run(["snapshots"])
-    assert time.monotonic() - began < 30
+    assert not (tmp_path / "waited").exists()
     assert f"belongs to {owner}" in error.value.cause and f"chown -R {STRANGER} {tmp_path} #" in error.value.remedy
     assert "timeout" not in str(error.value)
 

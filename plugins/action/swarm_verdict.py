@@ -22,5 +22,6 @@ class ActionModule(ActionBase):
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         self.validate_argument_spec(argument_spec={})
         if not SUMMARY_IS_ACTIVE.is_set():
-            DefaultOutput(self._display).print_verdict(check_mode=bool(self._task.check_mode))
+            has_failed = len(task_vars["ansible_play_hosts"]) < len(task_vars["ansible_play_hosts_all"])
+            DefaultOutput(self._display).print_verdict(check_mode=bool(self._task.check_mode), has_failed=has_failed)
         return result

@@ -93,13 +93,14 @@ class _Result(t.NamedTuple):
 
     @property
     def target(self) -> str:
-        """The host on which the task ran. A task of ours that another host runs for it goes by its own host."""
+        """The host on which the task ran. A request to the swarm about a node goes by that node's host."""
         delegate = str(self.task.delegate_to or "")
         if delegate in ("", self.host) or "{{" in delegate:
             return self.host
         if self.task.run_once:
             return delegate
-        return self.host if _is_ours(self.task) else f"{self.host} -> {delegate}"
+        is_about_host = _is_ours(self.task) and _action(self.task) in ("swarm_hold", "swarm_node")
+        return self.host if is_about_host else f"{self.host} -> {delegate}"
 
     @property
     def is_hidden(self) -> bool:

@@ -38,3 +38,29 @@ def test_ignore_errors_that_is_false_or_not_inherited_is_accepted(site):
     tasks = [role_task("include_role", "maintain", ignore_errors=True)]
     run = site.play(write_play(site, "all", tasks=tasks, ignore_errors="{{ ansible_check_mode }}"), **UPGRADE)
     assert run.status == 0 and site.world.hosts["m1"]["version"] == NEW, run.output
+
+
+def test_maintain_stops_all_hosts_if_the_tasks_of_one_are_refused(site):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    for name in site.world.hosts:
+        notify = ", notify: nobody" if name == "w1" else ""
+        (site.controller / f"{name}.yml").write_text(f"- {{file: {{path: /var/patched, state: directory}}{notify}}}")
+    site.variables = {"maintain_tasks": f"{site.controller}/{{{{ inventory_hostname }}}}.yml"}
+    before = site.everything()
+    run = site.play("maintain", maintain_confirmed=True)
+    assert run.status == 2 and site.everything() == before, run.output
+    assert "ERROR: The run has FAILED" in run.output.rpartition("fatal: ")[2]
+
+
+def test_a_restore_stops_at_an_archive_that_cannot_be_read(site):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    run = site.play("restore", swarm_archive=str(site.controller / "mistyped.tar.gz"))
+    assert run.status == 2 and "no host is named" not in run.output, run.output
+
+
+def test_a_failure_after_the_report_is_in_the_verdict(site):
+    site.world.add_swarm(RED, ["m1"])
+    (site.controller / "file").touch()
+    run = site.play("history", history_file=str(site.controller / "file/history.jsonl"))
+    assert run.status == 2
+    assert "ERROR: The run has FAILED" in run.output.rpartition("fatal: ")[2], run.output

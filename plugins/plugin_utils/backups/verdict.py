@@ -46,6 +46,8 @@ def backup_verdict(
         *unlock_key_lines(play, backup.manifest),
         *archive_copy_lines(play, copy_plan(play)),
     ]
+    if play.is_step:  # only this line is printed, and the archive is the way back
+        headline += f". Archive: {name}"
     return [f"{headline}.", *(f"  {line}" for line in details)]
 
 

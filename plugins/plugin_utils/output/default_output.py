@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_di
 
 #: The variable by which a playbook says that it ends with swarm_verdict.
 VERDICT_FOLLOWS = "__swarm_verdict_follows"
+_FAILED = "The run has FAILED. The cause is above, in the last task that is marked fatal."
 
 
 class DefaultOutput:
@@ -50,12 +51,14 @@ class DefaultOutput:
             problems = [] if digest.full_lines else digest.problems
             self._print_ending([dataclasses.replace(digest, problems=problems)], repeats_errors=False)
 
-    def print_verdict(self, *, check_mode: bool) -> None:
-        """Print what show() has kept, and forget it."""
+    def print_verdict(self, *, check_mode: bool, has_failed: bool) -> None:
+        """Print what show() has kept, and forget it. `has_failed` is whether any host has left the play."""
         file = _kept_file()
         kept = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
         file.unlink(missing_ok=True)
         digests = [decode(Digest, json.loads(line), "verdict") for line in kept]
+        if has_failed and not any(digest.errors or digest.awaits_confirmation for digest in digests):
+            digests.append(Digest(errors=[_FAILED, *(error for digest in digests for error in digest.step_errors)]))
         for digest in digests:
             self._screen.learn(digest)
             if check_mode:

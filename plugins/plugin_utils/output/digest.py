@@ -49,6 +49,7 @@ class Digest:
     next_step: NextStep | None = None
     #: The lines of the error with which the run fails. The summary callback takes them from the failed task instead.
     errors: list[str] = dataclasses.field(default_factory=list)
+    step_errors: list[str] = dataclasses.field(default_factory=list)  #: those of a step, after which the run may go on
     awaits_confirmation: bool = False
     #: With -v, the plan or the report as one text, in which the problems have kept their places.
     full_lines: list[str] = dataclasses.field(default_factory=list)
@@ -75,6 +76,7 @@ class Digest:
         self.parts += [Part(f"  {problem.text}", severity=problem.severity) for problem in self.problems]
         self.verdict = []
         self.problems = []
+        self.step_errors = self.errors
         self.errors = []
         self.next_step = None
 

@@ -104,7 +104,7 @@ verdict:
     reasons:
       - code: stop_loses_quorum
         message: with m2 (x1n8lbvdvhs6zbzmrs7sbk1gh) down, 1 of 3 managers are reachable, 2 are needed
-        remedy: Bring unreachable managers back first, stop fewer at once, or add managers
+        remedy: Stop fewer managers at once, or add managers
 state:
   description: The state of this host in the swarm, as RV(quorate.swarm.swarm_info#module:state).
   returned: always, unless the engine cannot be queried

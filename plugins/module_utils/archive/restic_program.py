@@ -177,7 +177,9 @@ def failure(
     if status == -signal.SIGKILL:
         remedy = "Check in the kernel log whether its host ran out of memory, and run again"
     elif "wrong password" in low or status == 12:
-        remedy = "Use the password of this repository"
+        remedy = (
+            "Use the password of this repository: correct it where the repository is set, such as swarm_data_repository"
+        )
     elif "unsupported repository version" in low:
         remedy = "Install restic 0.14 or newer on this host, and no older than the one that created the repository"
     elif verb == "forget" and status == INCOMPLETE:

@@ -172,10 +172,14 @@ def stop_reasons(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> Reason
     going = [node for node in members if node in chosen]
     needed = majority(len(members))
     if going and len(staying) < needed:
+        away = [node for node in members if node not in staying and node not in going]
+        remedy = "Stop fewer managers at once, or add managers"
+        if away:
+            remedy = f"Bring unreachable managers back first, or remove those that are gone for good: {names_of(away)}"
         yield Reason(
             "stop_loses_quorum",
             f"with {names_of(going)} down, {len(staying)} of {len(members)} managers are reachable, {needed} are needed",
-            "Bring unreachable managers back first, remove stale entries, stop fewer at once, or add managers",
+            remedy,
         )
 
 

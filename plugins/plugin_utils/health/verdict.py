@@ -53,4 +53,4 @@ def _quorum(swarm: SwarmHealth) -> str:
         return "It has no leader"
     if quorum.managers == 1:
         return "Its only manager is reachable"
-    return f"{quorum.reachable} of {quorum.managers} managers are reachable, and {quorum.can_lose or 'none'} may fail"
+    return f"{quorum.reachable} of {quorum.managers} managers are reachable, and {quorum.can_lose or 'no further one'} may fail"

@@ -30,8 +30,8 @@ def _counts(data: DataHealth) -> str:
     results = [volume.verification.result for volume in selected if volume.verification]
     parts = [f"{counted(len(times), 'volume')} backed up" + (f" at {min(times)} or later" if times else "")]
     counts = {
-        "checked": results.count("checked"),
-        "restored or read without a check": results.count("restored"),
+        "verified and checked": results.count("checked"),
+        "verified as readable": results.count("restored"),
         "FAILED verification": results.count("failed"),
         "never verified": 0 if data.record_problem else len(times) - len(results),
         "WITHOUT a backup": len(selected) - len(times),

@@ -15,6 +15,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays
 
 T = t.TypeVar("T")
+_RECOVER = (
+    "Bring the other managers back. If too few are left, print the plan of a recovery: "
+    "ansible-playbook quorate.swarm.recover_quorum"
+)
 
 
 def quorum_summary(quorum: QuorumHealth) -> str:
@@ -48,6 +52,8 @@ def report_swarms(
             report.lines.append(prefixed(f"{subject}: ", describe(outcome.value)))
             continue
         problem = swarm.problem or (outcome.cause if outcome else "") or "the host did not answer"
+        if not swarm.host and any(info.state == "quorum_lost" for info in swarm.infos.values()):
+            problem += f". {_RECOVER}"
         failure = prefixed(f"{subject}: ", failed(problem))
         report.lines.append(failure)
         report.failures.append(failure)

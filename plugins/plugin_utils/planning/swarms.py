@@ -96,7 +96,14 @@ def quorate_swarms(attempted: str, infos: HostInfos, *, but: str = "") -> dict[s
 
 def strays(infos: HostInfos, swarms: t.Iterable[Swarm]) -> dict[str, str]:
     """Return the hosts that are in none of the swarms, each with its problem or an empty string."""
+    swarms = list(swarms)
     members = {host for swarm in swarms for host in swarm.infos}
+    # A swarm without a leader cannot list its nodes, so the host is probably one of them.
+    doubt = (
+        ". If it belongs to another swarm, this run has missed that swarm"
+        if all(swarm.host for swarm in swarms)
+        else ""
+    )
     problems = {}
     for host, info in sorted(infos.items()):
         if host in members:
@@ -104,7 +111,7 @@ def strays(infos: HostInfos, swarms: t.Iterable[Swarm]) -> dict[str, str]:
         if info.state in ("worker", "inactive"):
             problems[host] = ""
         else:
-            problems[host] = f"{info.why}. If it belongs to another swarm, this run has missed that swarm"
+            problems[host] = info.why + doubt
     return problems
 
 

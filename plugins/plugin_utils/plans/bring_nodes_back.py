@@ -401,7 +401,7 @@ def report(play: Play) -> Plan:
         joined = [host for host, outcome in play.outcomes("joined", MemberResult).items() if outcome.value]
         result.verdict = recovery_verdict(
             cluster_id,
-            f"was joined by {', '.join(joined)}" if joined else "was joined by no further host",
+            f"was joined by {', '.join(joined)}" if joined else "was checked, and no host had to join",
             final_view(play),
             is_good=not result.failures and not checked.failures,
             services=checked.summaries.get(cluster_id, ""),

@@ -19,11 +19,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcome
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, failed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.copy_archive import CopyArchiveOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 _ATTEMPTED = "copy an archive"
@@ -73,9 +72,7 @@ def report(play: Play) -> CopyReport:
         )
         result.verdict.append(f"  Archive: {posixpath.basename(archives[host])}")
         result.verdict += [f"  {'FAILED' if copy.problem else 'ok':<6}  {copy.target}" for copy in copies]
-        if made < len(copies):
-            command = f"ansible-playbook quorate.swarm.copy_archive {as_options({'copy_archive_host': host})}"
-            result.closing_warnings.append(to_do(f"correct the error, and copy the archive again: {command}"))
+    result.lines += map(failed, result.problems)
     return result
 
 

@@ -25,7 +25,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases 
     add_application_check,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RECOVERY_GAP
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import headline, service_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import (
+    forecast,
+    service_lines,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import listed_archives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import assess
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.network import check_ports
@@ -372,7 +375,7 @@ def _report_lines(play: Play, result: HealthResult) -> list[str]:
         if swarm.data:
             lines += volume_lines(swarm.data)
         if swarm.readiness:
-            answer = headline(swarm.readiness, now)
+            answer = forecast(swarm.readiness, now)
             lines += [*service_lines(swarm.readiness, now), with_brief(f"  {answer}", answer)]
         findings = _as_printed(swarm)
         dormant = [finding for finding in findings if _is_dormant(finding, result.others)]

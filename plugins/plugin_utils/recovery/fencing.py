@@ -62,7 +62,7 @@ class Fence:
             left_out = [host for host, info in play.everybody().items() if info.raw == LEFT_OUT]
             remedy = groups_remedy(play, play.hosts, left_out)
             sentences.append(f"If the inventory has several swarms, {remedy}. Otherwise extend --limit")
-        return "\n".join(sentences)
+        return ".\n".join(sentences)
 
     def reminders(self) -> list[str]:
         """Return the line of a plan that asks to keep the lost managers off, if there are any."""

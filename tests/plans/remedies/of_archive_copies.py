@@ -68,7 +68,7 @@ def the_newest_archive_is_damaged(user, words):
     assert is_copied(user.add_options(refused, refused.after(words), PATH=path))
 
 
-@remedy(COPY, "ansible-playbook quorate.swarm.copy_archive")
+@remedy("plugin_utils/backups/copy_outcomes.py", "correct the cause, and run")
 def a_destination_was_down(user, words):
     real = Run._module
 

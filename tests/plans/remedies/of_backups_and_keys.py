@@ -64,6 +64,15 @@ def a_lost_quorum_is_recovered_first(user, words):
     assert all_up(user, 3, 4)
 
 
+@remedy("plugin_utils/planning/report_lines.py", "If too few are left")
+def a_backup_follows_the_recovery(user, words):
+    user.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    user.world.lose("m2")
+    user.world.lose("m3")
+    assert not user.paste(user.run("backup").after(words)).failed
+    assert not user.run("backup").failed
+
+
 @remedy(ROTATION, "In the inventory, set swarm_escrow_file")
 def an_escrow_is_set_up(user, words):
     user.world.add_swarm(RED, ["m1", "m2", "m3"], key=KEY)

@@ -41,6 +41,12 @@ def headline(readiness: Readiness, now: float | None) -> str:
     return "; ".join(parts)
 
 
+def forecast(readiness: Readiness, now: float) -> str:
+    """Return the headline as a sentence that stands on its own."""
+    line = headline(readiness, now)
+    return line if readiness.problem else f"If all hosts were lost, {line}"
+
+
 def _without_working_services(readiness: Readiness) -> str:
     if not readiness.services:
         return "the swarm would return; it has no services"
@@ -70,7 +76,7 @@ def report_readiness(play: Play, readiness: Readiness, report: Plan, *, is_requi
     """End a report with the readiness. If it is required, a gap or an unknown answer is a failure."""
     line = headline(readiness, play.now)
     report.lines += [*service_lines(readiness, play.now), detail(line)]
-    report.verdict.append(f"  {line}" if readiness.problem else f"  If all hosts were lost, {line}")
+    report.verdict.append(f"  {forecast(readiness, play.now)}")
     gaps = [(service, gap) for service in readiness.services for gap in service.alarms]
     rows = [f"{gap_text(service, gap)}. {gap.remedy.rstrip('.')}." for service, gap in gaps]
     if rows:

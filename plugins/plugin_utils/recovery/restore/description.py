@@ -82,7 +82,9 @@ def outcome(source: str, *, applied_archive: bool, was_restored: bool, restored_
     """Continue "Swarm ID" in the verdict. `was_restored` is whether an earlier run has applied the same archive."""
     if applied_archive or (was_restored and restored_data):
         return f"was restored from {source}"
-    return f"was already restored from {source}" if was_restored else "was already running"
+    return (
+        f"was already restored from {source}" if was_restored else "was already running, so its state was NOT restored"
+    )
 
 
 def trust_notice(play: Play, manifest: Manifest | None) -> str:

@@ -28,7 +28,7 @@ def test_the_newest_archive_is_copied_to_all_places() -> None:
         "copies_made": made,
     }
     report = copy_archive.report(dataclasses.replace(asked, task_results=task_results))
-    assert report.lines == ["copied to /copies on the controller"]
+    assert report.lines == ["copied to /copies on the controller", f"FAILED: {report.problems[0]}"]
     assert [(copy.to, copy.path) for copy in report.steps["m1"]] == [
         ("controller", "/copies/a"),
         ("host", "/more/a"),

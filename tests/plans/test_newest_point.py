@@ -45,7 +45,7 @@ def plan_after_loss(site, options):
         site.world.lose(name)
     run = Run(site.world, "restore", options)
     assert "Set restore_confirmed to true" in run.failures["m1"]
-    return "\n".join(run.lines)
+    return "\n".join(run.output)
 
 
 def confirm(site, options, plan):

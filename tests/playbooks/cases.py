@@ -177,7 +177,7 @@ def list_backups(site: Site) -> Case:
     options = swarm_with_data(site)
     site.add_recovery_point(options)
     site.add_archive("m2")
-    expected = [f"Swarm {RED} has 1 recovery point", f"Swarm {RED} has 1 archive", "volume queue-2 of w1"]
+    expected = ["The swarm has 1 recovery point", "The swarm has 1 archive", "volume queue-2 of w1"]
     return Case(lambda: all(each in (site.world.folder / "output").read_text() for each in expected), options)
 
 

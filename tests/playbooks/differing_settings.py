@@ -174,7 +174,11 @@ VARIANTS: dict[str, dict[str, tuple[Any, Any]]] = {
         "health_root_ca_days": (10**5, 1),
         "health_snapshot_size": (1, 10**9),
     },
-    "health-remedy": {"health_remedy": ("none", "restart"), "health_reboot_command": ("false", "true")},
+    "health-remedy": {
+        "health_remedy": ("none", "restart"),
+        "health_reboot_command": ("false", "true"),
+        "health_restart_hosts": ([], ["b1"]),
+    },
     "history-archives": {
         "swarm_archive": ("", "latest"),
         "swarm_archive_on": ("b1", "m1"),

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from cases import CASES, DATA, DUMP, RED, RESTORE, all_up, data_of, replay_with_data, restore_with_data, snapshots
 from simulated_site import Site
@@ -47,7 +49,7 @@ def test_the_plan_names_the_data_and_changes_nothing(site: Site, playbook, begin
     case = begin(site)
     before = site.everything()
     checked = site.play(playbook, "--check", **case.options)
-    assert checked.status == 0 and "w1: will restore volume queue-2 from w1" in checked.output, checked.output
+    assert checked.status == 0 and re.search("w1 +volume queue-2 +will restore from w1", checked.output), checked.output
     asked = site.play(playbook, f"{playbook}_confirmed=no", **case.options)
     assert asked.status != 0 and f"Set {playbook}_confirmed to true" in " ".join(asked.output.split()), asked.output
     assert site.everything() == before

@@ -99,6 +99,6 @@ def with_variable_names(text: str, role: str, paths: t.Iterable[str] = ()) -> st
 
 def _as_option(setting: re.Match[str]) -> str:
     """Write "Set restore_move_address" as it is typed, if that variable is a switch."""
-    if spec_of(setting["name"]).get("type") != "bool":
+    if spec_of(setting["name"]).get("type") != "bool" or setting["name"].endswith("_confirmed"):
         return setting[0]
     return f"{'Add' if setting['verb'] == 'Set' else 'add'} -e {setting['name']}=true"

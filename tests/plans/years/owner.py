@@ -136,7 +136,7 @@ class Owner:
             self.site.note("pasted late")
         options = dict(_OPTION.findall(line))
         point = options.pop("swarm_recovery_point", "latest")
-        if not options:
+        if not options or "remove_points_ids" in options:
             # An owner who removed every kept copy would leave the oracle nothing to check.
             kept = " ".join(self.backups.run_list(name))
             if points := [point_id for point_id in POINT_ID.findall(line) if point_id not in kept]:

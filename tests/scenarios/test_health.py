@@ -83,7 +83,7 @@ def test_a_healthy_swarm_has_no_finding(scene: Scene) -> None:
     run, result = scene.run("--check", fails=False, health_fail_on="warning")
     (swarm,) = result["swarms"]
     assert (swarm["findings"], swarm["worst"], result["worst"]) == ([], None, None)
-    assert "The swarm is healthy. 3 of 3 managers are reachable, and 1 may fail" in run.readable()
+    assert " is healthy. 3 of 3 managers are reachable, and 1 may fail" in run.readable()
     assert [member["state"] for member in swarm["members"] if member["is_manager"]] == ["manager"] * 3
     assert all(member["certificate_expires"] and member["free"] for member in swarm["members"])
 

@@ -40,7 +40,7 @@ class VaultFile:
         """Warn of what may be a mistyped path. It is no error, because the first key creates the file."""
         if os.path.exists(self.path):
             return
-        hint = "The first key will create it."
+        hint = "If you had that file, put it back. Otherwise the first key will create it."
         try:
             os.listdir(self.path.parent)
         except FileNotFoundError:

@@ -26,6 +26,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_di
 
 #: The variable by which a playbook says that it ends with swarm_verdict.
 VERDICT_FOLLOWS = "__swarm_verdict_follows"
+#: Lines are left to the terminal, and break only after a command.
+_WIDTH = 10**6
 _FAILED = "The run has FAILED. The cause is above, in the last task that is marked fatal."
 
 
@@ -34,7 +36,7 @@ class DefaultOutput:
 
     def __init__(self, display: t.Any) -> None:
         self._display = display
-        self._screen = Screen(self._write, 0, is_verbose=display.verbosity > 0)
+        self._screen = Screen(self._write, _WIDTH, is_verbose=display.verbosity > 0)
 
     def show(self, digest: Digest, *, verdict_follows: bool) -> None:
         """Print a plan or a report. Its ending is kept for print_verdict(), or else printed at once."""

@@ -18,6 +18,8 @@ _CLAUSE = re.compile(
 )
 #: The stop after what may be copied: the clause after a colon, or a word such as a path or a setting.
 _FINAL_STOP = re.compile(r"""(?<=[\w'"\]])\.$""")
+#: A command that ends a sentence. No text may follow it on its line, which is pasted whole.
+_COMMAND = re.compile(r"ansible(-playbook)? -i .*\.$")
 _VALUE = re.compile(r"[=/.]\S+$")
 
 
@@ -44,7 +46,8 @@ def wrap(line: str, width: int) -> list[str]:
     start = 0
     clauses = list(_CLAUSE.finditer(line))
     for clause, following in zip(clauses, [*clauses[1:], None]):
-        if following and (not width or len(margin) + following.end() - start <= width):
+        fits = following and len(margin) + following.end() - start <= width and not _COMMAND.match(clause[0])
+        if following and (not width or fits):
             continue
         text = margin + line[start : clause.end()]
         may_be_copied = line.endswith(": ", 0, clause.start()) or _VALUE.search(clause[0])

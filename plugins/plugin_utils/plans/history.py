@@ -241,7 +241,7 @@ def _notes(log: HistoryResult, source: str) -> t.Iterator[str]:
     if log.missing:
         yield f"{log.missing} entries are missing from this log, because the manager was offline. Choose another manager with --limit."
     if log.sealed:
-        yield f"{log.sealed} older entries cannot be decrypted, because autolock has been turned on or off since."
+        yield f"{log.sealed} older entries cannot be decrypted, because autolock was switched or the swarm was restored since."
 
 
 def _last_removed(removals: t.Sequence[HistoryEvent]) -> str:

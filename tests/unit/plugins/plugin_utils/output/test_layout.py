@@ -77,3 +77,8 @@ def test_a_suggested_command_at_the_end_of_a_line_can_be_pasted(command, width):
 @pytest.mark.parametrize("line", ["The host has no restic.", "Run: cp -a /srv/old /srv/new/.", "Run: docker build ."])
 def test_other_final_dots_stay(line):
     assert wrap(line, 100) == [line]
+
+
+def test_no_sentence_follows_a_command_on_its_line():
+    command = "ansible-playbook -i inventory quorate.swarm.unlock"
+    assert wrap(f"Unlock it: {command}. Then run again.", 1000) == [f"Unlock it: {command}", "    Then run again."]

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from unittest import mock
 
 import pytest
@@ -82,3 +83,10 @@ def test_a_failed_restart_is_not_called_done(user):
         attempt = user.run("health", health_remedy="restart", health_restart_hosts="w1", health_confirmed=True)
     assert attempt.failed and "running again" not in attempt.output
     assert "The repair of w1 has NOT finished" in attempt.output
+
+
+def test_a_command_without_a_plan_keeps_to_the_swarm_of_its_finding(user):
+    assert "--limit" not in user.run("health", health_managers_drained=True).after("Drain the managers")
+    user.world.add_swarm(BLUE, ["b1"])
+    limits = re.findall(r"drain_managers --limit ([\w,]+)", user.run("health", health_managers_drained=True).output)
+    assert sorted(limits) == ["b1", "m1,m2,m3,w1"]

@@ -177,7 +177,6 @@ VARIANTS: dict[str, dict[str, tuple[Any, Any]]] = {
     "health-remedy": {
         "health_remedy": ("none", "restart"),
         "health_reboot_command": ("false", "true"),
-        "health_restart_hosts": ([], ["b1"]),
     },
     "history-archives": {
         "swarm_archive": ("", "latest"),
@@ -210,7 +209,8 @@ WITHOUT_VALUE = {
     """,
     "It names the hosts, the archive or the data of one incident, on the command line.": """
         bring_nodes_back_host bring_nodes_back_lost_managers bring_nodes_back_send_back bring_nodes_back_skip_start
-        copy_archive_archive copy_archive_checksum history_compared_with move_manager_hosts move_manager_lost_managers
+        copy_archive_archive copy_archive_checksum health_restart_hosts history_compared_with
+        move_manager_hosts move_manager_lost_managers
         rejoin_manager_host remove_node_node repair_lost_managers repair_second_host
         restore_at restore_host restore_lost_managers restore_nodes
         swarm_data_from swarm_data_keep_content swarm_data_points swarm_data_take_backup

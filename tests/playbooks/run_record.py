@@ -38,6 +38,7 @@ class Fact(NamedTuple):
 
 
 def _without_volatile(text: str) -> str:
+    text = re.sub(r" --limit [\w,]+", "", text)  # a printed command keeps to its swarm by that option
     for name, pattern in VOLATILE.items():
         text = re.sub(pattern, name, text)
     return text

@@ -140,7 +140,7 @@ def test_the_deprecated_role_and_the_delegated_rotation(site, store, kind):
         {"assert": {"that": "unlock_key_escrow_entries == []"}},
     )
     run = site.play(playbook, entry=entry, **(store if kind == "tasks" else {"unlock_key_escrow_file": "keys.json"}))
-    assert run.status == 0 and "the key file of m1, m2, m3 opens with" in run.output, run.output
+    assert run.status == 0 and "It was tested on m1, m2, m3" in run.output, run.output
     assert "The role quorate.swarm.unlock_key_escrow is deprecated" in run.output
     assert site.world.swarms[RED]["key"] != KEY == site.world.swarms[BLUE]["key"]
 
@@ -162,4 +162,4 @@ def test_the_deprecated_module_and_a_mistyped_file(site):
     output = " ".join(run.output.split())
     assert "[WARNING]: quorate.swarm.swarm_unlock_key_escrow is deprecated" in output
     assert "[WARNING]: The role quorate.swarm.unlock_key_escrow is deprecated" in output
-    assert "does not exist, so the escrow has no keys. Did you mean" in output
+    assert "does not exist, so the escrow has no keys. If you had that file" in output

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 from cases import CASES, RED
@@ -136,7 +137,7 @@ def test_a_second_backup_does_not_report_the_copies_of_the_first(site):
     site.world.add_swarm(RED, ["m1"])
     first = role_task("include_role", "backup", vars={"swarm_copies": [str(site.controller / "offsite")]})
     run = site.play(write_play(site, "m1", tasks=[first, role_task("include_role", "backup")]))
-    reports = [line for line in run.output.splitlines() if "sha256" in line]
+    reports = re.findall(r"was backed up on .*(?:\n  .*)*", run.output)
     assert ["offsite" in report for report in reports] == [True, False], run.output
 
 

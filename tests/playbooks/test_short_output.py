@@ -105,8 +105,8 @@ def test_a_node_keeps_its_name_while_a_fresh_host_replaces_it(site: Site) -> Non
         site.world.lose(name)
         site.world.hosts[name]["hostname"] = f"vm-{number}"
     run = site.play("restore", "swarm_recovery_point=latest", "restore_confirmed=true", **options)
-    assert re.search(r"(?m)^  w1 +\S+ +worker +ready", "\n".join(screen(run))), run.output
-    assert f"\nswarm {RED} was restored from recovery point " in run.output
+    assert re.search(r"(?m)^  w1 +in no swarm +joins as a worker", "\n".join(screen(run))), run.output
+    assert "\nThe swarm was restored from recovery point " in run.output
     assert "Hosts that replace the node of the same name: m1, m2, m3, w1" in run.output
 
 

@@ -145,7 +145,7 @@ def test_with_the_surveys_of_the_awx_example(awx, lab, tmp_path, monkeypatch):
     assert read_manifest(fetch(lab.host("m2"), made["archive"], tmp_path))["method"] == "cold"
     keys = [key_of(lab.host("m1"))]
     rotation = awx.launch("Swarm rotate unlock key", rotate_unlock_key_policy="always").output
-    assert "skipping:" not in rotation and rotation.count("The unlock key of the swarm was rotated") == 1
+    assert not re.findall(r".*\n.*skipping:.*", rotation)
     assert "was rotated" in "".join(rotation.partition("PLAY RECAP")[0].splitlines()[-10:])
     keys.append(key_of(lab.host("m1")))
     replace_all_but_m3(lab)

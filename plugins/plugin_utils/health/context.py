@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
@@ -56,6 +57,12 @@ class Context(Observation):
     def cluster(self) -> ClusterInfo | None:
         """The cluster object of the swarm; None without a leader."""
         return self.swarm.view.facts.cluster
+
+    @property
+    def limit(self) -> str:
+        """The option, after a space, that keeps a printed playbook without a plan from the run's other swarms."""
+        others = {info.cluster_id for info in self.play.infos.values()} - {"", self.swarm.cluster_id}
+        return f" --limit {shlex.quote(','.join(self.swarm.infos))}" if others else ""
 
     @functools.cached_property
     def state_directories(self) -> dict[str, StateDirectoryInfo]:

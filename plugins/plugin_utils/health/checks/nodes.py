@@ -57,7 +57,7 @@ def check_states(context: Context) -> Findings:
         name = context.name_of(node)
         if node.manager and context.options.managers_drained and node.availability != "drain":
             what = f"the manager can run tasks, because its availability is {node.availability}"
-            remedy = "Drain the managers: ansible-playbook quorate.swarm.drain_managers"
+            remedy = f"Drain the managers: ansible-playbook quorate.swarm.drain_managers{context.limit}"
             yield Finding("manager_runs_tasks", "warning", what, name, remedy=remedy)
         if node.state == "unknown" and (node.is_reachable or not node.manager):  # otherwise it is manager_unreachable
             remedy = f"Check that its engine is running and can reach the managers. {removal_advice(context, node)}"

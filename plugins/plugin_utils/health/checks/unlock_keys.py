@@ -8,7 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_since
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import STORE_KEY
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import ROTATE_KEY, STORE_KEY
 
 
 def check_escrowed(context: Context) -> Findings:
@@ -35,5 +35,5 @@ def check_age(context: Context) -> Findings:
     limit = context.options.trust_days
     if 0 < limit < age:
         what = f"the unlock key has been in the escrow for {age:.1f} days; the limit is {limit:g} days"
-        remedy = "Rotate it: ansible-playbook quorate.swarm.rotate_unlock_key"
+        remedy = f"Rotate it: {ROTATE_KEY}{context.limit}"
         yield Finding("unlock_key_old", "warning", what, remedy=remedy)

@@ -177,9 +177,9 @@ def test_a_point_before_a_step_down_needs_the_archive_of_another_manager(lab_fac
         )
 
         plan = restore("m1", f"{int(time.time() - removed) + 90}s").readable()
-        index = re.search(r"restore_confirmed=true -e restore_at=(\d+)", plan)[1]
+        index = re.search(r"-e restore_at=(\d+) -e restore_confirmed=true", plan)[1]
         job = restore("m1", f"{int(time.time() - removed) + 90}s", {"AWX_PRIVATE_DATA_DIR": "/tmp/awx_7_k2j1"})
-        printed = re.search(r"and variables, and: (.*?restore_at: (\d+))", job.stdout, re.DOTALL)
+        printed = re.search(r"and variables, and:\s(.*?restore_at: (\d+))", job.stdout, re.DOTALL)
         assert yaml.safe_load(printed[1]) == {"restore_confirmed": True, "restore_at": int(printed[2])}
         assert restore("m1", index, restore_confirmed=True, restore_join=False).rc == 0
         assert names(first) == [[], ["db-password"]]

@@ -32,7 +32,8 @@ def merged_lines(notices: t.Iterable[Notice]) -> list[str]:
     groups: dict[tuple[str, ...], list[Notice]] = {}
     for notice in notices:
         subject = rf"(?<![\w-]){re.escape(notice.subject)}(?![\w-])"
-        around_subject = re.split(subject, notice.remedy) if notice.subject else [notice.remedy]
+        remedy = re.sub(r" --limit \S+", "", notice.remedy)  # that option may list all subjects
+        around_subject = re.split(subject, remedy) if notice.subject else [remedy]
         groups.setdefault((notice.severity.name, notice.kind, notice.message, *around_subject), []).append(notice)
     return [_line(group) for group in groups.values()]
 

@@ -75,10 +75,15 @@ class Screen:
                     self.say(part.text, _TONES[part.severity])
 
     def suggest(self, step: NextStep) -> None:
+        """Print the next command. Variables for a job stay at the margin, because they are pasted as YAML."""
         text = str(step)
-        if "\n" in step.command or (self._width and len(text) > self._width):
-            text = f"To {step.purpose}:\n{step.command}"
-        self.say(text, verbatim=True)
+        if "\n" in step.command:
+            for line in text.splitlines():
+                self.say(line, verbatim=True)
+        elif self._width and len(text) > self._width:
+            self.say(f"To {step.purpose}:\n{step.command}", verbatim=True)
+        else:
+            self.say(text, verbatim=True)
 
     def _for_reading(self, text: str) -> str:
         return self.names.in_text(text if self._is_verbose else self._identifiers.shorten(text))

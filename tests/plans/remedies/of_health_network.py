@@ -65,6 +65,8 @@ def a_worker_restarts_while_its_tasks_are_held(user):
 @cures("gossip_peer_missing", REMEDIES, "-e health_remedy=restart -e health_restart_hosts=", is_in_remedy=False)
 def a_manager_restarts_after_a_check_of_the_quorum(user):
     calls = break_until_restart(user, "m3", fault="gossip")
+    user.inventory["swarm_escrow_file"] = str(user.controller / "escrow.yml")
+    assert not user.run("rotate_unlock_key", rotate_unlock_key_policy="never").failed
     text = yield
     user.run("health", health_remedy="restart", health_restart_hosts="m3")
     assert not calls

@@ -20,7 +20,7 @@ INTERNAL_MODULES = {
     for name in """data_adopt data_services data_verify escrow_mirror gossip handlers join_token_info plan reconnect
     recovery_point send_back storage_info unpark worker_identity archive_info data_extract data_files_info heartbeat
     preflight recovery_point_info schedule_trial data_handover data_move data_arrival route_info restart_tasks
-    repository_labels entry""".split()
+    repository_labels entry verdict""".split()
 }
 DEPRECATED_ROLES = {"fetch_archive", "membership", "metrics", "unlock_key_escrow"}
 DEPRECATED_ENTRY_POINTS = {("copy_archive", "copies"), ("rotate_unlock_key", "delegated")}

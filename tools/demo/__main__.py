@@ -81,7 +81,7 @@ def playbook(user: ControllerUser, name: str, variables: dict[str, Any]) -> None
     """Run one of our playbooks with its variables in a private file, as secrets demand."""
     user.write_inventory({})
     user.write("variables.json", json.dumps(variables))
-    shown = {key: "…" if "key" in key else value for key, value in variables.items()}
+    shown = {key: "…" if key == "swarm_unlock_keys" else value for key, value in variables.items()}
     show(
         f"$ ANSIBLE_STDOUT_CALLBACK={CALLBACK} ansible-playbook -i inventory {name}\n"
         + "\n".join(f"    -e {k}={json.dumps(v, ensure_ascii=False)}" for k, v in shown.items())

@@ -125,7 +125,7 @@ def test_an_engine_that_does_not_load_the_swarm_is_not_installed(old: Old) -> No
         host.run(BROKEN_ENGINE)
     before = nodes(old.lab.hosts["m1"])
     refused = old.maintain(maintain_engine_version="newest", check_rc=False)
-    assert "m3 Docker Engine 26.1.5+dfsg1 -> 28.9.0" in " ".join(refused.stdout.split())
+    assert "m3: Docker Engine 26.1.5+dfsg1 -> 28.9.0" in refused.stdout
     assert refused.rc != 0
     (failure,) = [line for line in refused.stdout.splitlines() if "failed the test restore on the new engine" in line][
         :1
@@ -148,7 +148,7 @@ def test_upgrades_the_engines(old: Old) -> None:
     lab.hosts["m2"].run("apt-mark hold docker.io")
     planned = old.maintain(**options, maintain_confirmed=False, check_rc=False)
     lines = planned.told("Decide which nodes are maintained, and in which order")
-    assert any(re.match(r"m3 +Docker Engine 26.1.5\+dfsg1 -> 28.5.2", line) for line in lines), lines
+    assert "m3: Docker Engine 26.1.5+dfsg1 -> 28.5.2" in lines
     assert any(line.startswith("FAILED: m2 is skipped: docker.io is on hold there") for line in lines)
     assert set(old.versions().values()) == {"26.1"}
     lab.hosts["m2"].run("apt-mark unhold docker.io")
@@ -188,7 +188,7 @@ def test_upgrades_the_engines(old: Old) -> None:
         "maintain_allow_outage": True,
     }
     told = old.maintain(**everything).told("Decide which nodes are maintained, and in which order")
-    assert [line for line in told if re.match("w2 +2 packages; reboot; .*s last time", line)]  # containerd and runc
+    assert [line for line in told if re.match(r"w2: 2 package.*, reboot; its last", line)]  # containerd and runc
     for host in lab.hosts.values():
         assert not host.run("ls /run/reboot-required", check=False).stdout
         assert "\nInst" not in host.run("apt-get --simulate upgrade").stdout

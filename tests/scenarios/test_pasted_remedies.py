@@ -57,7 +57,13 @@ class Operator:
     def paste(self, text: str, **variables: Any) -> AnsibleRun:
         """Execute the first command in a text, which must succeed. The variables stand for those of the inventory."""
         if command := PLAYBOOK.search(text):
-            return self._playbook(self.lab, command[1], variables, shlex.split(command[2]))
+            arguments = shlex.split(command[2])
+            run = self._playbook(self.lab, command[1], variables, arguments, check_rc=False)
+            if run.needs_confirmation:  # the plan has printed the command with this option
+                arguments += ["-e", re.findall(r" -e (\w+_confirmed=true)", run.stdout)[-1]]
+                run = self._playbook(self.lab, command[1], variables, arguments, check_rc=False)
+            assert run.rc == 0, run.readable()[-8000:]
+            return run
         return self._playbook(self.lab, ad_hoc_plays(text)[:1])
 
 

@@ -64,7 +64,7 @@ def refusal(host: Host, refused: str) -> str:
     assert ran.returncode == 2, ran.stdout
     assert "will run" not in ran.stdout
     assert host.run(INSTALLED).stdout == before
-    return ran.stdout.partition("TASK [Print the verdict]")[0].rpartition("TASK [")[2]
+    return ran.stdout.rpartition("TASK [Print the verdict]")[0].rpartition("TASK [")[2]
 
 
 def remedy_in(error: str) -> str:

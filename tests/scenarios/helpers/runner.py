@@ -73,9 +73,9 @@ class AnsibleRun:
     def told(self, task: str) -> list[str]:
         """The lines that a plan printed when a task with this name ran last."""
         text = self.stdout.rpartition(f"{task}]")[2]
-        return re.findall(
-            r"^  (\S.*)", re.split(r"^(?:ok|changed|fatal): ", text, maxsplit=1, flags=re.MULTILINE)[0], re.MULTILINE
-        )
+        printed = re.split(r"^(?:ok|changed|fatal): ", text, maxsplit=1, flags=re.MULTILINE)[0]
+        block = re.search(r"(?m)(?:^  .*\n)+", printed)  # in a play of the test's own, the verdict follows it
+        return re.findall(r"(?m)^  (\S.*)", block[0]) if block else []
 
     def readable(self) -> str:
         """Return the output without the lines that only -vvvv adds."""

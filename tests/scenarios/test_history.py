@@ -68,7 +68,7 @@ def test_changes_are_listed_and_the_swarm_returns_to_before_one(
         run = playbook(lab, "history", {**there, **options, "history_compared_with": backup["archive"]})
         head, *rows = run.told("Report the history")
         assert f"compared with {backup['archive']}" in head
-        assert [row.split()[-3:] for row in rows] == [["WHAT", "KIND", "NAME"], ["created", "secret", "new"]]
+        assert [row.split()[-3:] for row in rows] == [["what", "kind", "name"], ["created", "secret", "new"]]
     assert traces(manager) == []
     manager.docker("secret", "rm", "new")
 

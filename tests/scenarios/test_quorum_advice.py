@@ -26,11 +26,14 @@ def test_stale_entries_are_removed_without_a_restart(lab_factory: LabFactory, pl
         assert "3 of 4 managers reachable, 0 may fail" in scene.lines
         assert swarm.manager.docker("node", "inspect", "--format", "{{.Spec.Labels.rack}}", kept) == "c"
 
+        lost_id = swarm.node_id("m2")
         address = swarm.lose("m2").address
         lab.rm("m2")
         lab.add("m9", address)
         swarm.join("m9")
         swarm.settle()
+        state = ("node", "inspect", "--format", "{{.Status.State}}", lost_id)
+        wait_until(lambda: swarm.manager.docker(*state) != "ready", timeout=90, what="the heartbeat of m2 to expire")
         scene.run_advised_playbook(scene.findings()["stale_manager", stale[0]]["remedy"])
         assert len(swarm.manager.docker("node", "ls", "--quiet").split()) == 3
         swarm.lose("m9").kill()

@@ -278,7 +278,8 @@ def _require_removable(node: Node, view: HostInfo, host: str, *, force: bool) ->
     if node.state == "ready" and not host and not force:
         cause = "it is ready, but matches no reachable host, so its containers would keep running"
         remedy = (
-            "Add its host to the inventory, or shut the host down. To remove it anyway, add -e remove_node_force=true"
+            "Add its host to the inventory, or shut the host down and wait a minute. "
+            "To remove it anyway, add -e remove_node_force=true"
         )
         raise Refused(attempted, cause, remedy)
 

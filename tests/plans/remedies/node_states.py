@@ -5,13 +5,7 @@
 
 from __future__ import annotations
 
-import contextlib
-from collections.abc import Callable, Iterator
-from unittest import mock
-
 from cases import RED
-from simulated.call import Call
-from simulated_modules import MODULES
 from simulated_swarm import Json
 
 from remedies.user import Attempt, User
@@ -40,17 +34,3 @@ def refusal(user: User, playbook: str, words: str, **options: object) -> Attempt
 def succeeds(attempt: Attempt) -> Attempt:
     assert not attempt.failed, attempt.output
     return attempt
-
-
-@contextlib.contextmanager
-def altered(module: str, alter: Callable[[Call, Json], object]) -> Iterator[None]:
-    """Let a function change each answer of a simulated module."""
-    original = MODULES[module]
-
-    def answer(call: Call) -> Json:
-        result = original(call)
-        alter(call, result)
-        return result
-
-    with mock.patch.dict(MODULES, {module: answer}):
-        yield

@@ -12,8 +12,9 @@ from simulated import workloads
 from simulated_swarm import NEW
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from remedies.changed_answers import changed_answers
 from remedies.listing import no_remedy, remedy, tested_by
-from remedies.node_states import add_database, altered, refusal, succeeds, usual_swarm
+from remedies.node_states import add_database, refusal, succeeds, usual_swarm
 from remedies.user import User
 
 CHECKS = "plugin_utils/maintenance/checks.py"
@@ -91,7 +92,7 @@ def broken_service(user: User, words: str) -> None:
             if (answer.get("applications") or {}).get(key):
                 answer["applications"][key] = []
 
-    with altered("swarm_info", fail_tasks):
+    with changed_answers("swarm_info", fail_tasks):
         attempt = refusal(user, "maintain", words, **UPGRADE, maintain_allow_outage=True)
         user.inventory["swarm_accepted_findings"] = attempt.after(words).removeprefix(words).split()[0]
         succeeds(user.confirm(user.run("maintain", **attempt.options)))
@@ -108,7 +109,7 @@ def defect_of_the_new_engine(user: User, words: str) -> None:
         if answer.get("packages"):
             answer["packages"]["available"] = [{"version": "29.7.0", "packages": ["docker-ce=5:29.7.0-1"]}]
 
-    with altered("swarm_info", offer_old_release):
+    with changed_answers("swarm_info", offer_old_release):
         attempt = refusal(user, "maintain", words, **UPGRADE)
         user.inventory["swarm_accepted_findings"] = [text.split()[-1] for text in attempt.output.split(words)[:-1]]
         assert "All checks passed" in user.run("maintain", **UPGRADE).output
@@ -136,7 +137,7 @@ def invalid_number_of_workers(user: User, words: str) -> None:
 @remedy("plugin_utils/maintenance/upgrades.py", "Unset maintain_engine_version for this host")
 def engine_without_package(user: User, words: str) -> None:
     usual_swarm(user)
-    with altered("swarm_info", lambda call, answer: (answer.get("packages") or {}).update(installed=None)):
+    with changed_answers("swarm_info", lambda call, answer: (answer.get("packages") or {}).update(installed=None)):
         refusal(user, "maintain", words, **UPGRADE)
         succeeds(user.confirm(user.run("maintain", maintain_tasks=task_file(user))))
     assert (user.world.root("w1") / "var/patched").exists()

@@ -12,8 +12,9 @@ from interpreter import Run
 from simulated.call import Call
 from simulated_modules import MODULES
 
+from remedies.changed_answers import changed_answers
 from remedies.listing import no_remedy, remedy, tested_by
-from remedies.node_states import add_database, altered, refusal, succeeds, usual_swarm
+from remedies.node_states import add_database, refusal, succeeds, usual_swarm
 from remedies.user import User
 
 BOOTSTRAP = "plugin_utils/plans/bootstrap.py"
@@ -69,7 +70,7 @@ def leased_address(user: User, words: str) -> None:
         for address in answer.get("addresses") or ():
             address["kind"] = "leased"
 
-    with altered("swarm_info", lease):
+    with changed_answers("swarm_info", lease):
         refusal(user, "bootstrap", words)
         succeeds(user.run("bootstrap", swarm_accepted_findings=["address_dynamic"]))
     assert user.world.state("m1") == "manager"
@@ -249,7 +250,9 @@ def removed_secret(user: User, words: str) -> None:
 @remedy(HISTORY, "To list all")
 def long_history(user: User, words: str) -> None:
     usual_swarm(user)
-    with altered("swarm_history", lambda call, answer: answer.update(older=7 if int(call.options["newest"]) else 0)):
+    with changed_answers(
+        "swarm_history", lambda call, answer: answer.update(older=7 if int(call.options["newest"]) else 0)
+    ):
         attempt = succeeds(user.run("history"))
         assert "are not shown" not in succeeds(user.add_options(attempt, attempt.after(words))).output
 

@@ -28,22 +28,20 @@ def copy_results(play: Play, host: str, archive: str) -> list[CopyResult]:
 
 def other_series_of_copies(play: Play, host: str) -> dict[str, dict[str, int]]:
     """The archives that were kept because they belong to other retention series, by destination."""
-    made = play.outcome("copies_made", ArchiveCopyResult, host).items
-    return {
-        destination.target: outcome.value.other_series
-        for destination, outcome in zip(copy_plan(play), made)
-        if outcome.value and outcome.value.other_series
-    }
+    return {target: made.other_series for target, made in _made_copies(play, host) if made.other_series}
 
 
 def removed_copies(play: Play, host: str) -> dict[str, list[str]]:
     """Return the older archives that retention has removed, by destination."""
-    made = play.outcome("copies_made", ArchiveCopyResult, host).items
-    return {
-        destination.target: outcome.value.removed or []
-        for destination, outcome in zip(copy_plan(play), made)
-        if outcome.value
-    }
+    return {target: made.removed or [] for target, made in _made_copies(play, host)}
+
+
+def _made_copies(play: Play, host: str) -> t.Iterator[tuple[str, ArchiveCopyResult]]:
+    """Yield each destination that has answered, with its result."""
+    outcomes = play.outcome("copies_made", ArchiveCopyResult, host).items
+    for destination, outcome in zip(copy_plan(play), outcomes):
+        if outcome.value:
+            yield destination.target, outcome.value
 
 
 def retention_notes(other_series: t.Iterable[tuple[str, t.Mapping[str, int]]]) -> list[str]:

@@ -40,6 +40,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import facts_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.verdict import backup_verdict
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import announcements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import MetricsFile, backup_metrics
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
@@ -93,8 +94,7 @@ def plan(play: Play) -> BackupPlan:
             result.copies[swarm.host] = copies
         if choice.peer:
             result.handovers.append(Handover(swarm.host, swarm.view.node_id, choice.peer, list(choice.shared)))
-        announced = [_announcement(choice), *choice.impact]
-        result.lines += announced if play.check else map(detail, announced)
+        result.lines += announcements([_announcement(choice), *choice.impact], is_check_mode=play.check)
     return result
 
 

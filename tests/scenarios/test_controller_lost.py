@@ -39,7 +39,8 @@ def test_the_sheet_restores_an_autolocked_swarm_and_postgresql_from_the_second_c
         with Writer(service.container()) as writer:
             commits = writer.wait_for_commits(50)
             report = run_as_new_user("ansible-playbook -i inventory quorate.swarm.backup_data -e @site.json", old, env)
-        assert "needs the unlock key uk1:" in report and f"generated password in {old}/swarm-data/password" in report
+        assert re.search(r"needs the unlock key [0-9a-f]{8}, which is not in the backup", report)
+        assert f"generated password in {old}/swarm-data/password" in report
 
         shutil.rmtree(old)
         replace_all_hosts(lab, list(lab.hosts))

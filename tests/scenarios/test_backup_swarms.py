@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import archives, ask, changes, is_healthy, manifest_of, summary, unit, untouched, write_inventory
+from helpers.data import failure_of
 from helpers.health import ACCEPTED
 from helpers.runner import AnsibleRun, RunPlaybook
 
@@ -74,7 +75,7 @@ def test_swarm_that_may_not_be_stopped_fails_and_the_other_is_backed_up(
     assert " on blue-m1: FAILED: " in failed
     assert "0 of 1 managers are reachable, 1 are needed" in failed
     assert "allow_control_plane_outage" in failed
-    assert failed in " ".join(run.stdout.rpartition("fatal: ")[2].split())
+    assert failed in failure_of(run)
     (archive,) = [path for host in large.hosts.values() for path in archives(host, DIRECTORY)]
     assert f": {archive} (" in lines[cluster_id(large.hosts["m1"])]
 

@@ -37,8 +37,7 @@ def test_the_data_that_a_task_has_left_stays_the_current_one(lab_factory, playbo
 
         failure = failure_of(site.run("backup_data", "backup_data_give_up=service/cache", check_rc=False))
         assert "db.1 has left its volume db on w1" in failure
-        assert failure.count("cache.1 has left") == 1
-        assert "WARNING: Given up: Task cache.1 has left" in failure
+        assert "cache.1 has left" not in failure
 
         manager.docker("service", "rm", "db", "cache")
         markers.tasks(lab, 0)

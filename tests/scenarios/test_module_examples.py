@@ -25,6 +25,7 @@ from helpers.backup import (
     repeated,
     wait_until_healthy,
 )
+from helpers.data import failure_of
 from helpers.escrow import KEYS, Escrow, fitting_keys
 from helpers.restore import engine_off, engine_on, fetch, give, identity, knows_of_loss, local, managers, unlock
 from helpers.runner import ACTIONS
@@ -86,7 +87,7 @@ def play(lab, playbook, escrow, tmp_path):
         groups = {"managers": list(lab.hosts)}
         run = playbook(lab, plays, variables, escrow.args, not fails_with, groups=groups, env=ACTIONS)
         if fails_with:
-            assert run.rc == 2 and fails_with in " ".join(run.stdout.rpartition("fatal:")[2].split()), run.readable()
+            assert fails_with in failure_of(run), run.readable()
             return {}
         return {host: json.loads((tmp_path / name).read_text()) for name, host in lab.hosts.items()}
 

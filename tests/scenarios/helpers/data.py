@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import re
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -97,9 +98,11 @@ def typed(**variables: str) -> list[str]:
 
 
 def failure_of(run: AnsibleRun) -> str:
-    """What a failed run printed from its last failed task on, with the verdict, on one line."""
+    """What the last failed task of a failed run printed, on one line."""
     assert run.rc == 2, run.readable()[-4000:]
-    return " ".join(run.stdout.rpartition("fatal: ")[2].partition("PLAY RECAP")[0].split())
+    from_the_failure_on = run.stdout.rpartition("fatal: ")[2]
+    printed = re.split(r"^(?:TASK|PLAY) ", from_the_failure_on, maxsplit=1, flags=re.MULTILINE)[0]
+    return " ".join(printed.split())
 
 
 def replace_all_hosts(lab: Lab, names: Sequence[str]) -> None:

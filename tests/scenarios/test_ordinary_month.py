@@ -122,7 +122,7 @@ def test_a_stack_is_removed_with_its_volume_and_services_are_scaled_down(site):
     worker = site.stacks.lab.host("w1")
     wait_until(lambda: worker.docker("volume", "rm", "wiki_pages", check=False), timeout=120, what="an unused volume")
     wait_until(lambda: not site.stacks.containers("monitoring_alertmanager"), timeout=120, what="a stopped service")
-    site.day(warnings=["volume wiki_pages of w1 no longer exists"])
+    site.day(warnings=["volume wiki_pages of worker1.example.com no longer exists"])
 
 
 def test_that_stack_is_deployed_again(site):

@@ -36,7 +36,8 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
 
     asked = playbook(lab, "bring_back", {"bring_back": "stack/shop"}, check_rc=False)
     assert asked.needs_confirmation
-    lines = asked.told("Report what would be created, and check that it was confirmed")
+    intent, *lines = asked.told("Report what would be created, and check that it was confirmed")
+    assert intent.startswith(f"Will recreate {', '.join(OBJECTS)}.")
     assert [line.partition(":")[0] for line in lines[:5]] == OBJECTS
     assert running(manager) == {}
 

@@ -35,9 +35,11 @@ def test_the_data_that_a_task_has_left_stays_the_current_one(lab_factory, playbo
         manager.docker("node", "update", "--availability=active", "w1")
         moved = markers.tasks(lab, 2)
 
-        failure = failure_of(site.run("backup_data", "backup_data_give_up=service/cache", check_rc=False))
+        run = site.run("backup_data", "backup_data_give_up=service/cache", check_rc=False)
+        failure = failure_of(run)
         assert "db.1 has left its volume db on w1" in failure
         assert "cache.1 has left" not in failure
+        assert "WARNING: Given up: Task cache.1 has left" in run.stdout.rpartition("Print the verdict]")[2]
 
         manager.docker("service", "rm", "db", "cache")
         markers.tasks(lab, 0)

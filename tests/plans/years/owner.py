@@ -149,6 +149,8 @@ class Owner:
             self._restore(selectors, point)
         elif option == "backup_data_give_up":
             self._back_up_again(give_up=selectors)
+        elif option == "bring_nodes_back_send_back":
+            self.site.send_back(selectors)
         else:
             assert option == "swarm_prune_all_series", f"The owner cannot paste this remedy yet: {line}"
             self._back_up_again(takes_all=True)

@@ -125,6 +125,12 @@ class Site:
             if not data.is_disposable and (data in owners or (self.selects_all and not data.is_path))
         }
 
+    def send_back(self, names):
+        """Return the tasks of these services to their data, if its node is up. What they wrote elsewhere stays there."""
+        for service in self.services:
+            if service.name in names and self._is_up(service):
+                service.substitutes = []
+
     # -- steps that all services share -----------------------------------------------------------------------------
 
     def _create(self, source, node, size=0, files=0):
@@ -206,15 +212,16 @@ class Site:
     def _leave(self, service):
         if any(data.is_path or data.is_disposable for data in service.data):
             return
-        service.substitutes = [self._create(data.source, SPARE, 5000, 2) for data in service.data]
-        for data in service.substitutes:
+        substitutes = [self._create(data.source, SPARE, 5000, 2) for data in service.data]
+        for data in substitutes:
             data.is_substitute = True
+        service.substitutes = substitutes
         self.note("task leaves its data", service.name)
         for dummy in range(self.chance.randint(1, 6)):
             yield
         while not self._is_up(service):
             yield
-        for data in service.substitutes:
+        for data in substitutes:
             self._delete(data)
         service.substitutes = []
         self.note("task returns", service.name)

@@ -10,6 +10,7 @@ tests of test_playbooks.py do each of them in many ways.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
@@ -177,8 +178,9 @@ def list_backups(site: Site) -> Case:
     options = swarm_with_data(site)
     site.add_recovery_point(options)
     site.add_archive("m2")
-    expected = ["The swarm has 1 recovery point", "The swarm has 1 archive", "volume queue-2 of w1"]
-    return Case(lambda: all(each in (site.world.folder / "output").read_text() for each in expected), options)
+    swarm = f"(The swarm|Swarm {RED})"  # verbose output has the ID
+    expected = [f"{swarm} has 1 recovery point", f"{swarm} has 1 archive", "volume queue-2 of w1"]
+    return Case(lambda: all(re.search(each, (site.world.folder / "output").read_text()) for each in expected), options)
 
 
 def remove_points(site: Site) -> Case:

@@ -111,7 +111,8 @@ def test_included_by_a_wrapper_with_all_settings_in_its_defaults(trial):
 def test_as_a_dependency_and_then_in_roles_with_other_settings(trial):
     first = trial.baseline
     trial.end.restore()
-    second = effect_of(trial.site, trial.role, trial.options | SECOND_CALL)
+    # A file with permissions, even empty ones, is not repeated. So printed commands spell out the settings in all runs.
+    second = effect_of(trial.site, trial.role, empty_answers() | trial.options | SECOND_CALL)
     trial.start.restore()
     name = f"quorate.swarm.{trial.role}"
     write_role(trial.site, "dependent", defaults=trial.options, meta={"dependencies": [name]})

@@ -153,6 +153,20 @@ def test_unlock_checks_a_swarm_that_an_interrupted_run_has_unlocked(site):
     assert (verdict(run), run.failures) == ({(BELOW, "web"): False}, {})
 
 
+@pytest.mark.parametrize(
+    ("operation", "is_named"), [("unlock", True), ("bring_nodes_back", True), ("rebalance", False)]
+)
+def test_only_a_run_after_an_outage_prints_the_remedy_for_a_service_that_was_down_before(site, operation, is_named):
+    run_web(site.world, state="failing")
+    run = operate(site, operation, {"rebalance_services": "*"})
+    (problem,) = run.answers["quorate_applications"]["problems"]
+    printed = "\n".join(run.output)
+    assert (f"{BELOW} (web)" in printed) is is_named
+    assert (problem["remedy"] in printed) is is_named
+    assert (f"1 warning from before this run: {BELOW}" in printed) is not is_named
+    assert not run.failures
+
+
 def test_a_check_run_does_not_check(site):
     run = operate(site, "rebalance", {"rebalance_services": "*"}, check=True)
     assert "quorate_applications" not in run.answers

@@ -51,6 +51,7 @@ class Expected:
     unstartable: t.Collection[str] = ()
     read_paths: t.Sequence[ReadPath] = ()  #: restored paths whose readers must run on a host that has them
     kinds: t.Collection[str] = ()  #: kinds of problems that fail the operation even if they are old
+    follows_outage: bool = False  #: whether the operator needs the remedy also for a service that was broken before
     #: Problems that never fail the operation, by service name or by kind, each with the reason. This overrides the rest.
     excused_services: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     excused_kinds: t.Mapping[str, str] = dataclasses.field(default_factory=dict)

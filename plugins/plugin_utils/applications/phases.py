@@ -145,7 +145,9 @@ def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPla
         title = f"Applications of swarm {cluster_id}" if len(now) > 1 else "Applications"
         if cluster_id in comparisons:
             comparison = comparisons[cluster_id]
-            _report(plan, title, comparison.now, comparison.judged(_still_unproven(play, comparison)))
+            judged = comparison.judged(_still_unproven(play, comparison))
+            _report(plan, title, comparison.now, judged)
+            plan.lines += _warning_lines([judgement for judgement in judged if not judgement.fails], expected)
             plan.failures += misplaced_readers(comparison.now, expected.read_paths)
         elif cluster_id in now or not _have_moved(before[cluster_id], now.values()):
             _report_unseen(plan, title, cluster_id, before.get(cluster_id), infos)
@@ -213,7 +215,7 @@ def _still_unproven(play: Play, comparison: ApplicationComparison) -> list[Task]
 
 
 def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[JudgedProblem]) -> None:
-    """Report the problems of one swarm. What was checked is a detail."""
+    """Report the failures and statistics of one swarm. What was checked is a detail."""
     cluster_id = seen.swarm.cluster_id
     unchecked = not_checked(seen)
     services = {service.name for service in seen.swarm.view.facts.services or ()}
@@ -248,18 +250,21 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
             text = f"{problem.kind} ({problem.subject}): {_message_of(judgement)}. {problem.remedy}"
             plan.lines.append(with_severity(f"FAILED {text}", Severity.ERROR))
             _fail(plan, cluster_id, text)
-    plan.lines += _warning_lines([judgement for judgement in judged if not judgement.fails])
 
 
-def _warning_lines(judged: t.Sequence[JudgedProblem]) -> list[str]:
-    """New problems get a line each, and those from before the run share one. Accepted problems are details."""
+def _warning_lines(judged: t.Sequence[JudgedProblem], expected: Expected) -> list[str]:
+    """New problems get a line each, and old ones share one. Accepted problems are details."""
+
+    def is_old(judgement: JudgedProblem) -> bool:
+        """Whether it was there before the run. What an outage has done to a service is still news."""
+        return judgement.reason == AS_BEFORE and not (expected.follows_outage and judgement.problem.service)
 
     def lines_of(selected: t.Iterable[JudgedProblem]) -> list[str]:
         return merged_lines(map(_notice_of, selected))
 
-    new = lines_of(judgement for judgement in judged if judgement.reason not in (AS_BEFORE, ACCEPTED))
+    new = lines_of(judgement for judgement in judged if judgement.reason != ACCEPTED and not is_old(judgement))
     accepted = lines_of(judgement for judgement in judged if judgement.reason == ACCEPTED)
-    old = [judgement for judgement in judged if judgement.reason == AS_BEFORE]
+    old = list(filter(is_old, judged))
     old_lines = lines_of(old)
     kinds = abridged(sorted({judgement.problem.kind for judgement in old}))
     brief = f"{counted(len(old_lines), 'warning')} from before this run: {kinds}. For details: {CHECK_HEALTH.command}"

@@ -413,7 +413,8 @@ def expected_applications(play: Play) -> Expected:
     """Require the nodes to be gossip peers, even those that were not before the run."""
     cluster_id = play.required("managers", ManagersPlan).through.cluster_id
     named = parse_list(play.options_for(BringNodesBackOptions).send_back, names=True)
-    return Expected(swarms=[cluster_id], services=[*named, *moved_in_outage(play)], kinds=[PEER_MISSING, KEYS_DIFFER])
+    services = [*named, *moved_in_outage(play)]
+    return Expected(swarms=[cluster_id], services=services, kinds=[PEER_MISSING, KEYS_DIFFER], follows_outage=True)
 
 
 add_application_check(PLANNER, expected_applications, required=["__swarm_info", "__swarm_managers"])

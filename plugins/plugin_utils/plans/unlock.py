@@ -308,7 +308,7 @@ def _recovered_key_reminders(play: Play) -> list[str]:
 
 
 def expected_applications(play: Play) -> Expected:
-    return Expected(services=moved_in_outage(play))
+    return Expected(services=moved_in_outage(play), follows_outage=True)
 
 
 add_application_check(PLANNER, expected_applications, required=["__unlock_info"])

@@ -62,7 +62,8 @@ def _bring_nodes_back(session: Session, advice: Run) -> None:
         requests.append(Request("bring_nodes_back", variables, command=command))
     for request in requests[:-1]:
         session.play(replace(request, must_succeed=False))
-    session.play(replace(requests[-1], asked=everything(session.world)))
+    run = session.play(replace(requests[-1], asked=everything(session.world)))
+    _paste_docker_commands(session, run)
 
 
 def _give_up_unsaved(session: Session) -> list[Record]:
@@ -78,10 +79,16 @@ def _give_up_unsaved(session: Session) -> list[Record]:
 
 
 def consult_health(session: Session) -> Run:
-    """Run `health`, and paste its docker commands. A deployment then ends the pins that these have added."""
-    world = session.world
+    """Run `health`, and paste its docker commands."""
     request = Request("health", {"health_fault_tolerance": 0}, must_succeed=False)
     run = session.play(request)
+    has_moved = _paste_docker_commands(session, run)
+    return session.play(request) if has_moved else run
+
+
+def _paste_docker_commands(session: Session, run: Run) -> bool:
+    """Paste the commands of a run, and end their pins with a deployment. Returns whether that took a task from its data."""
+    world = session.world
     sound = [name for name, service in world.services.items() if not service.is_broken]
     commands = promises.remedies(run, [*sound, *world.lab.hosts])
     for command in commands:
@@ -92,8 +99,8 @@ def consult_health(session: Session) -> Run:
         world.settle()
         if any(problem.kind == LEFT and problem.subject not in known for problem in world.problems()):
             session.note("the deployment has moved a task away from its data")
-            return session.play(request)
-    return run
+            return True
+    return False
 
 
 def everything(world: World) -> list[str]:

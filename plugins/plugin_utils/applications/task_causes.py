@@ -33,6 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_re
     DELETE_VXLAN,
     FULL_INGRESS,
     FULL_NETWORK,
+    JUST_STARTING,
     LIST_TASKS,
     MISSING_IMAGE,
     OVERLAP,
@@ -215,8 +216,15 @@ def _choose(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> Re
         return Remedy("Remove the network of the node, or give it another subnet") if is_ingress else OVERLAP
     if is_ingress:
         return FULL_INGRESS
-    unexplained = FULL_NETWORK if problem.state == "new" and problem.networks else LIST_TASKS
-    return for_message(problem.error) or unexplained
+    return for_message(problem.error) or _for_unexplained(seen, service, problem)
+
+
+def _for_unexplained(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> Remedy:
+    """Return the remedy for tasks whose message, if they have one, names no known cause."""
+    if problem.state == "new" and problem.networks:
+        return FULL_NETWORK
+    is_starting = any(task.state == "starting" and task.desired == "running" for task in seen.histories[service.id])
+    return JUST_STARTING if is_starting else LIST_TASKS
 
 
 def _without_update(text: str, data: DataService) -> str:

@@ -153,7 +153,11 @@ OVERLOOKED = Remedy(
     "A node has room, but Swarm overlooks a task whose service was deployed while it waited. Replace it: "
     "{update} --force {service}"
 )
-LIST_TASKS = Remedy("Read the errors of its tasks: docker service ps --no-trunc {service}")
+_LIST_TASKS = "docker service ps --no-trunc {service}"
+LIST_TASKS = Remedy(f"Read the errors of its tasks: {_LIST_TASKS}")
+JUST_STARTING = Remedy(
+    f"A new task is starting, and counts once its health check passes. If it does not come up, read: {_LIST_TASKS}"
+)
 #: Without --force, Swarm stops the old task and never schedules the waiting one.
 STOP_FIRST = Remedy(
     "The update order is start-first, so the new task waits for what the old one holds. Change the order, also in the "

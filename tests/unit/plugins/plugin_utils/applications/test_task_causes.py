@@ -77,6 +77,18 @@ def test_a_task_that_stays_in_state_starting_waits_for_its_health_check(facts):
     assert "health check" in remedy(facts, "", "starting")
 
 
+@pytest.mark.parametrize("error", [None, "No such container: s0.1.patq"])
+@pytest.mark.parametrize(
+    ("state", "desired", "is_starting"),
+    [("starting", "running", True), ("starting", "shutdown", False), ("ready", "ready", False)],
+)
+def test_a_task_that_is_starting_after_an_engine_restart_may_only_need_time(facts, error, state, desired, is_starting):
+    facts["applications"]["history"][0].update(state=state, desired=desired)
+    advice = remedy(facts, error)
+    assert advice.startswith("A new task is starting") is is_starting
+    assert advice.endswith("docker service ps --no-trunc s0")
+
+
 @pytest.mark.parametrize("error", [PORT, "no suitable node (max replicas per node limit exceed)"])
 @pytest.mark.parametrize(("start_first", "running", "is_own"), [(True, 1, True), (True, 0, False), (False, 1, False)])
 def test_an_update_that_waits_for_its_own_old_task(facts, error, start_first, running, is_own):

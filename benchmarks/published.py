@@ -165,7 +165,7 @@ CLAIMS = (
         "data_time",
         "backup_data",
         "^backup of 1000 MB",
-        note="the upload takes as long as the whole script, and the other calls do not grow with the data",
+        note="the upload takes almost as long as the whole script, and the other calls do not grow with the data",
         headline="First `backup_data` of an idle 1 GB database on one node, to the controller",
     ),
     Claim(

@@ -12,8 +12,8 @@ SHELL := /bin/bash
 .PHONY: checks-ready demo-ready lab-possible lab-ready scenarios-ready tests-ready
 
 PYTHON := .venv/bin/python
-# The system's own, if it is recent enough: one that a version manager puts first on PATH may be any version, or a shim.
-BASE_PYTHON := $(shell /usr/bin/python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo /usr/bin/)python3
+# Without python3.15 on PATH, tools/environments.py says what to install.
+BASE_PYTHON := $(shell command -v python3.15 || echo python3)
 CHECKS := $(PYTHON) tools/run_checks.py
 # The lab needs root. sudo forgets PATH, which names the tools of .venv.
 ROOT := $(if $(filter-out 0,$(shell id -u)),sudo) env PATH="$(CURDIR)/.venv/bin:$$PATH" \
@@ -23,7 +23,7 @@ help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' Makefile | expand -t 22
 
 demo: demo-ready ## back up a swarm with a database, lose every host, bring both back
-	@$(ROOT) QUORATE_ANSIBLE="$(CURDIR)/build/demo-environment/bin" /usr/bin/python3 tools/demo $(ARGS)
+	@$(ROOT) build/demo-environment/bin/python tools/demo $(ARGS)
 
 test: tests-ready ## run the quick unit tests and simulations, and backup, restore and key rotation on real hosts; WITH=check adds the steps of "make check"
 	@$(CHECKS) test $(WITH)
@@ -65,7 +65,7 @@ bench: scenarios-ready ## benchmark against shell scripts, for hours; ARGS="down
 size: checks-ready ## count lines, options, and the task files of each operation
 	@$(PYTHON) benchmarks/size.py $(ARGS)
 
-matrix: scenarios-ready ## test with every supported version, for hours; ARGS="core --only 2.16" runs some of it
+matrix: scenarios-ready ## test with every supported version, for hours; ARGS="sdk --only 5.0.3" runs some of it
 	@$(PYTHON) tools/run_matrix.py $(ARGS)
 
 generate: checks-ready ## regenerate role defaults, option classes and tables from argument_specs.yml

@@ -135,7 +135,7 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return True if _is_quick_run(config) and any(map(collection_path.match, BY_PATH_ONLY)) else None
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _is_slow(path: Path) -> bool:
     return any(map(path.match, SLOW_FILES))
 

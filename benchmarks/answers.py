@@ -69,7 +69,7 @@ def containers_of(service: str, host: Host) -> list[str]:
         return []  # a request would start it through its socket
     try:
         status, containers = host.api("GET", "/containers/json", timeout=2)
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return []
     if status != 200:
         return []

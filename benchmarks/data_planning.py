@@ -40,7 +40,9 @@ def swarm(count: int) -> Play:
         name, node, has_dump = f"stack{number}_app", NODES[number % 3], number // 3 % 3 == 0
         sources = {f"{name}_data": "/data", f"{name}-{{{{.Task.Slot}}}}": "/slot", f"/srv/{name}": "/files"}
         commands = {"dump": "out", "restore": "in", "dumped": "/data"} if has_dump else {}
-        apps.append(app(name, *map(mount, sources, sources.values()), on=[node], backup="true", **commands))
+        apps.append(
+            app(name, *map(mount, sources, sources.values(), strict=False), on=[node], backup="true", **commands)
+        )
         volumes[node] += [VolumeInfo(each, path=f"/volumes/{each}") for each in (f"{name}_data", f"{name}-1")]
         images[node].append(ImageInfo(f"sha256:{number}", [f"{name}:latest"], [f"id-{name}"]))
         saved[node] += [stored(f"{name}_data", node, "dump" if has_dump else "pause")]

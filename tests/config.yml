@@ -5,4 +5,4 @@
 
 # Read by ansible-test: the Pythons that the code for managed nodes has to work on.
 modules:
-  python_requires: ">=3.8"
+  python_requires: ">=3.9"

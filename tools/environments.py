@@ -16,6 +16,7 @@ import re
 import shutil
 import subprocess
 import sys
+import sysconfig
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -23,23 +24,17 @@ REQUIREMENTS = ROOT / "tools/requirements"
 VENV = ROOT / ".venv"
 PIP = (f"{VENV}/bin/python", "-m", "pip", "--disable-pip-version-check")
 DEMO = ROOT / "build/demo-environment"
-#: The lock files of .venv and the demo are resolved for this Python and newer ones.
-OLDEST_PYTHON = (3, 11)
+#: The Python of the controller, of the tools and of the tests.
+PYTHON = (ROOT / ".python-version").read_text().strip()
+#: The oldest Python of a managed node.
+NODE_PYTHON = "3.9"
 #: All other environments.
 PLACE = ROOT / "build/environments"
 
-#: The supported versions of ansible-core, and the Python of the controller that each is tested with.
-CORES = {
-    "2.16": "3.11",
-    "2.17": "3.11",
-    "2.18": "3.11",
-    "2.19": "3.11",
-    "2.20": "3.12",
-    "2.21": "3.13",
-    "2.22": "3.14",
-}
+#: The versions of the Docker SDK that distributions have, the oldest first. .venv has the newest release.
+SDKS = ("5.0.3", "6.1.3", "7.0.0", "7.1.0")
 #: Every environment but "development" and "demo", and its Python.
-PYTHONS = {"galaxy": "3.11", "python-3.8": "3.8", **{f"core-{core}": python for core, python in CORES.items()}}
+PYTHONS = {"galaxy": PYTHON, **{f"sdk-{sdk}": NODE_PYTHON for sdk in SDKS}}
 
 
 class MissingPython(Exception):
@@ -57,14 +52,16 @@ def search_path() -> str:
     return os.pathsep.join(path + [directory for directory in found if Path(directory).name != "shims"])
 
 
-def available_cores() -> list[str]:
-    """Return the versions of ansible-core whose Python is installed, the oldest first."""
-    return [core for core, python in CORES.items() if shutil.which(f"python{python}", path=search_path())]
+def node_environment(sdk: str = SDKS[0]) -> Path:
+    """Return a virtual environment with the oldest Python of a node, and a version of the Docker SDK. Raises MissingPython.
 
-
-def core_environment(version: str) -> Path:
-    """Return the virtual environment of an ansible-core, such as "2.16". Raises MissingPython."""
-    return environment(f"core-{version}")
+    ansible-core cannot be installed on that Python, but its code for nodes runs there. So that of .venv is linked into it.
+    """
+    directory = environment(f"sdk-{sdk}")
+    link = directory / f"lib/python{NODE_PYTHON}/site-packages/ansible"
+    if not link.is_symlink():
+        link.symlink_to(VENV / f"lib/python{PYTHON}/site-packages/ansible")
+    return directory
 
 
 def environment(name: str) -> Path:
@@ -117,10 +114,10 @@ def demo() -> None:
 def create(directory: Path) -> None:
     """Make an empty virtual environment with this Python, or exit with the remedy."""
     command = [sys.executable, "-m", "venv", "--clear", directory]
-    if sys.version_info < OLDEST_PYTHON or subprocess.run(command, check=False).returncode:
+    if sysconfig.get_python_version() != PYTHON or subprocess.run(command, check=False).returncode:
         sys.exit(
-            f"Cannot create {directory} with {sys.executable}: that needs Python 3.11 or newer with its venv module. "
-            "Install it, or name another interpreter: make BASE_PYTHON=/path/to/python3"
+            f"Cannot create {directory} with {sys.executable}: that needs Python {PYTHON} with its venv module. "
+            "Install it, or name the interpreter: make BASE_PYTHON=/path/to/python3"
         )
 
 
@@ -151,7 +148,7 @@ def uv(*words: str | Path) -> None:
 def update() -> None:
     """Write the lock files anew, with the newest versions in the ranges."""
     for name in ("development", "demo"):
-        lock(name, "--universal", "--python-version=3.11", "--generate-hashes")
+        lock(name, "--universal", f"--python-version={PYTHON}", "--generate-hashes")
     for name, python in PYTHONS.items():
         lock(name, f"--python-version={python}", "--generate-hashes")
 

@@ -68,7 +68,7 @@ SHARED_CODE = (
 #: The matrix runs these itself, with programs that it installs.
 OWN_MATRIX_CELLS = ("tests/scenarios/test_docker_sdk.py", "tests/scenarios/test_secrets.py")
 #: The variables that select other programs for the tests.
-SETTINGS = ("QUORATE_ENGINE", "QUORATE_ANSIBLE")
+SETTINGS = ("QUORATE_ENGINE",)
 #: Seconds for one test with its fixtures, unless it has the marker "timeout".
 TIME_LIMIT = 900
 PYTEST = (sys.executable, "-m", "pytest", "-p", "no:cacheprovider")

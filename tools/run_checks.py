@@ -37,9 +37,9 @@ from checks.linters import (
 from checks.progress import Progress
 from checks.running import BUILD, IS_STRICT, Outcome, StepFailed, forbid_skips, prepare_home
 from checks.suites import (
-    OLDEST_CORE,
     interface,
     interruptions,
+    node_units,
     plans,
     playbooks,
     recoveries,
@@ -51,9 +51,7 @@ from checks.suites import (
     thorough_playbooks,
     tooling,
     units,
-    uses_oldest_core,
 )
-from environments import CORES
 from stage import ROOT, stage
 
 Steps = Mapping[str, Callable[[], Outcome]]
@@ -82,7 +80,7 @@ LANES: tuple[Steps, ...] = (
     {"scenarios": scenarios, **RECOVERY},
     {**LINT, **UNITS},
     {**SIMULATIONS, **SLOW_SIMULATIONS, **THOROUGH},
-    {"sanity": sanity, **DISTRIBUTION, "tooling": tooling},
+    {"sanity": sanity, "node-units": node_units, **DISTRIBUTION, "tooling": tooling},
 )
 #: It needs the results of two lanes, and follows every run that has all RECORDED_STEPS.
 AFTERWARDS: Steps = {"coverage": coverage} if IS_MEASURED else {}
@@ -90,7 +88,7 @@ STEPS = [name for lane in (*LANES, AFTERWARDS) for name in lane]
 SLOW = ["slow-units", *SLOW_SIMULATIONS]
 GROUPS = {
     "test": ["scenarios", "units", *SIMULATIONS],
-    "check": [*LINT, "sanity", *DISTRIBUTION, "tooling", *SLOW, *RECOVERY],
+    "check": [*LINT, "sanity", "node-units", *DISTRIBUTION, "tooling", *SLOW, *RECOVERY],
     "lint": list(LINT),
     "distribution": list(DISTRIBUTION),
     "recovery": list(RECOVERY),
@@ -185,10 +183,6 @@ def main() -> int:
     report.lane({name: action for name, action in AFTERWARDS.items() if name in wanted})
     for reason, count in report.skip_reasons.most_common():
         print(f"Left out {count} {'test' if count == 1 else 'tests'}: {reason}")
-    if any(step.endswith("playbooks") for step in wanted) and not uses_oldest_core():
-        print(
-            f"Left out ansible-core {OLDEST_CORE}, which needs python{CORES[OLDEST_CORE]}: playbooks ran with that of .venv."
-        )
     if report.failed_steps:
         print(f"Failed steps: {', '.join(report.failed_steps)}")
     print(f"{report.passed} passed, {report.failed} failed")

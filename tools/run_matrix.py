@@ -5,10 +5,10 @@
 
 Usage: .venv/bin/python tools/run_matrix.py [GROUP...] [--only VERSION...] [--what WORDS] [--resume] [--keep-passed]
 
-The groups are core (ansible-core: playbooks, unit tests and sanity, and with the oldest and the newest the demonstration,
-which backs up an autolocked swarm of three managers, loses them and restores it), engine (Docker Engine: the demonstration
-and scenarios), sdk (Docker SDK for Python: modules against a real engine, and the unit tests of what talks to it), python (the
-oldest of a node) and galaxy (what Galaxy checks when a collection is imported).
+The groups are core (ansible-core: all playbooks with a process for each task, and the search for leaked secrets), engine (Docker
+Engine: scenarios and the demonstration, which backs up an autolocked swarm of three managers, loses them and restores it), sdk
+(Docker SDK for Python: modules against a real engine, and the unit tests of what talks to it), python (the oldest of a node) and
+galaxy (what Galaxy checks when a collection is imported).
 
 Without a GROUP all of them run, one cell after the other. The table has
 the last result of each cell, kept in tests/results/tested_versions.json, so that they need not all run at once. The exit status is 0
@@ -32,10 +32,19 @@ from typing import Any
 
 import yaml
 from checks.distribution import build
-from checks.linters import sanity
-from checks.running import BUILD, Outcome, StepFailed, as_root, count_cases, prepare_home, run, tool_environment
-from checks.suites import playbooks, pytest_run, units, units_of_nodes
-from environments import CORES, MissingPython, core_environment, environment
+from checks.running import (
+    BUILD,
+    Outcome,
+    StepFailed,
+    as_root,
+    count_cases,
+    forbid_skips,
+    prepare_home,
+    run,
+    tool_environment,
+)
+from checks.suites import VENV, node_units, playbooks_with_all_forks, pytest_run
+from environments import NODE_PYTHON, PYTHON, SDKS, MissingPython, environment, node_environment
 from stage import COPY, ROOT, stage
 
 RELEASE = yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"]
@@ -51,12 +60,11 @@ ENGINES = {
     "28.5+containerd": "Debian 13, Python 3.13",
 }
 PLAYBOOKS = "playbooks on simulated swarms"
+NO_SECRET = "no secret in output, results, arguments or files"
 #: What the demonstration shows; its new worker has to join.
 DEMONSTRATION = "backup, loss of all managers, restore"
 #: The scenarios that are run on each engine, beside the demonstration.
 SCENARIOS = [f"tests/scenarios/test_{name}.py" for name in ("info_and_quorum", "member_and_node", "backup")]
-#: Docker SDK for Python, and the ansible-core in whose environment it is.
-SDKS = {"5.0.3": "2.16", "6.1.3": "2.17", "7.0.0": "2.18", "7.1.0": "2.19", "newest": "2.22"}
 
 TITLES = {
     "core": "ansible-core",
@@ -111,53 +119,23 @@ def version_in(environment: Path, package: str) -> str:
     return run(environment / "bin/python", "-c", code).strip()
 
 
-def sanity_with(core: str) -> Outcome:
-    """Run the sanity tests of an ansible-core on a copy of the collection that is its own."""
-    copy = stage(MATRIX / f"sanity-{core}/ansible_collections/quorate/swarm")
-    return sanity(core_environment(core), copy)
-
-
 def core_cells() -> Iterator[Cell]:
-    checks = {PLAYBOOKS: playbooks, "unit tests": units, "sanity": sanity_with}
-    for version, python in CORES.items():
-        for what, check in checks.items():
-
-            def test(
-                version: str = version, python: str = python, check: Callable[[str], Outcome] = check
-            ) -> tuple[Outcome, str]:
-                installed = version_in(core_environment(version), "ansible-core")
-                return check(version), f"{installed} on Python {python}"
-
-            yield Cell("core", version, what, test)
-
-    versions = list(CORES)
-    for version in (versions[0], versions[-1]):
-
-        def on_hosts(version: str = version) -> tuple[Outcome, str]:
-            made = core_environment(version)
-            outcome = demonstrate(environment={"QUORATE_ANSIBLE": str(made / "bin")})
-            return outcome, f"{version_in(made, 'ansible-core')} on Python {CORES[version]}"
-
-        def secrets(version: str = version) -> tuple[Outcome, str]:
-            made = core_environment(version)
-            scenario = ["-m", "matrix", "tests/scenarios/test_secrets.py"]
-            outcome = pytest_run(f"secrets-{version}", scenario, environment={"QUORATE_ANSIBLE": str(made / "bin")})
-            return outcome, f"{version_in(made, 'ansible-core')} on Python {CORES[version]}"
-
-        yield Cell("core", version, DEMONSTRATION, on_hosts)
-        yield Cell("core", version, "no secret in output, results, arguments or files", secrets)
+    installed = version_in(VENV, "ansible-core")
+    version = installed.rpartition(".")[0]
+    name = f"{installed} on Python {PYTHON}"
+    secrets = ["-m", "matrix", "tests/scenarios/test_secrets.py"]
+    yield Cell("core", version, PLAYBOOKS, lambda: (playbooks_with_all_forks(), name))
+    yield Cell("core", version, NO_SECRET, lambda: (pytest_run("secrets", secrets), name))
 
 
 def python_cells() -> Iterator[Cell]:
-    def test() -> tuple[Outcome, str]:
-        return units_of_nodes(), "3.8"
-
-    yield Cell("python", "3.8", "unit tests of the code that runs on nodes", test)
+    what = "unit tests of the code that runs on nodes"
+    yield Cell("python", NODE_PYTHON, what, lambda: (node_units(marks=""), NODE_PYTHON))
 
 
-def demonstrate(*arguments: str, environment: dict[str, str] | None = None) -> Outcome:
+def demonstrate(*arguments: str) -> Outcome:
     """Run the demonstration, and count it as one test."""
-    status = as_root("/usr/bin/python3", ROOT / "tools/demo", *arguments, environment=environment)
+    status = as_root(sys.executable, ROOT / "tools/demo", *arguments)
     return Outcome(failed=int(status != 0), output=f"exit status {status}, see above")
 
 
@@ -183,10 +161,10 @@ def engine_cells(*, keep_passed: bool = False) -> Iterator[Cell]:
 
 
 def sdk_cells() -> Iterator[Cell]:
-    for version, core in SDKS.items():
+    for version in (*SDKS, "newest"):
 
-        def sdk(core: str = core) -> tuple[Path, str]:
-            made = core_environment(core)
+        def sdk(version: str = version) -> tuple[Path, str]:
+            made = node_environment(version) if version in SDKS else VENV
             return made, f"{version_in(made, 'docker')} with requests {version_in(made, 'requests')}"
 
         def test_client(sdk: Callable[[], tuple[Path, str]] = sdk) -> tuple[Outcome, str]:
@@ -241,6 +219,7 @@ def run_cell(cell: Cell) -> Row:
         outcome, version = cell.action()
     except (StepFailed, MissingPython, subprocess.CalledProcessError) as failed:
         outcome, version = Outcome(passed=0, failed=1, output=str(failed)), cell.version
+    outcome = forbid_skips(outcome)
     verdict = "FAILED" if outcome.failed else "ok"
     tests = f"{outcome.passed} passed" if outcome.passed > 1 or outcome.failed > 1 else ""
     tests += f", {outcome.failed} failed" if outcome.failed and tests else ""

@@ -50,7 +50,7 @@ jobs:
           fetch-depth: 0 # the upgrade tests read the previous release
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - name: Provide micromamba, which installs the servers of some tests
         run: |
           "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix ~/mamba micromamba
@@ -66,7 +66,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - run: make thorough
         env:
           QUORATE_STRICT: "1"
@@ -86,4 +86,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version-file: .python-version
       - run: make soak ARGS="--seeds ${{ matrix.seeds }} --length 4"

@@ -34,17 +34,20 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.11"
+          # The oldest of a managed node, and that of the controller.
+          python-version: |
+            3.9
+            3.15
       - if: inputs.newest
         run: make update
       - run: .ci/run
 
-  # Every playbook, the unit tests and the sanity tests.
-  core:
+  # Every playbook with a process for each task, the slow unit tests on Python 3.9, and each Docker SDK.
+  versions:
     strategy:
       fail-fast: false
       matrix:
-        core: ["2.16", "2.17", "2.18", "2.19", "2.20", "2.21", "2.22"]
+        group: [core, python, sdk]
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
@@ -53,15 +56,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          # The oldest of a managed node, and those of the controllers.
           python-version: |
-            3.8
-            3.11
-            3.12
-            3.13
-            3.14
+            3.9
+            3.15
       - if: inputs.newest
         run: make update
-      - run: make matrix ARGS="core --only ${{ matrix.core }}"
-      - if: matrix.core == '2.16'
-        run: make matrix ARGS=python
+      - run: make matrix ARGS="${{ matrix.group }}"

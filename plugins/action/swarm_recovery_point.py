@@ -200,5 +200,5 @@ def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool
 def _named_points(settings: Settings) -> Json:
     try:
         return t.cast(Json, check_type_dict(settings.get("swarm_data_points") or {}))
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise Refused("use swarm_data_points", "it is not a dictionary", "Write it as service/NAME=ID") from None

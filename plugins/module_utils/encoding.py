@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from pathlib import PurePath
 
 #: A JSON object, such as a spec of the Engine API or the result of a task.
-Json = t.Dict[str, t.Any]
+Json = dict[str, t.Any]
 #: Field metadata: the key is left out of the JSON while the value is None.
 OMIT_NONE = {"omit_none": True}
 

@@ -327,7 +327,7 @@ def test_borrower_that_is_ended_from_outside_leaves_nothing(way: signal.Signals)
 
 
 def test_demonstration_that_is_ended_from_outside_leaves_nothing() -> None:
-    _end_from_outside(["/usr/bin/python3", DEMONSTRATION, "--engine", ENGINE], "Opened the repository", signal.SIGTERM)
+    _end_from_outside([sys.executable, DEMONSTRATION, "--engine", ENGINE], "Opened the repository", signal.SIGTERM)
 
 
 def _end_from_outside(argv: list[str], mark: str, way: signal.Signals) -> None:

@@ -597,7 +597,10 @@ def simulated_controller() -> Iterator[None]:
     # scrypt would take longer than all the rest of a run.
     password = property(lambda self: f"derived from {self.password}")
     quick_password = mock.patch.object(Repository, "node_password", password)
-    with mock.patch.object(ActionBase, "run", no_run), restic.installed(), quick_password, mock.patch.object(
-        Settings, "for_host", for_host
+    with (
+        mock.patch.object(ActionBase, "run", no_run),
+        restic.installed(),
+        quick_password,
+        mock.patch.object(Settings, "for_host", for_host),
     ):
         yield

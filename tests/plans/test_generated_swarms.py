@@ -205,7 +205,9 @@ def test_retention_keeps_the_copy_from_before_a_loss(swarm, seed):
     is_dumped = crashes and not any("instead of the dump" in line and keys[0][1] in line for line in first.lines)
     assert ["SUSPECT" in line for line in warnings] == ([True, True] if is_dumped else [False]), said
     if is_dumped:
-        dumped = [key for key, mount in zip(keys, victim.data) if mount.target == "/data" or len(keys) == 1]
+        dumped = [
+            key for key, mount in zip(keys, victim.data, strict=False) if mount.target == "/data" or len(keys) == 1
+        ]
         assert_latest_restores(swarm, contents(swarm) | {key: good[key] for key in dumped})
     elif crashes:
         assert_latest_restores(swarm, contents(swarm))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs playbooks against a simulated world, with the installed ansible-core or that of QUORATE_CORE."""
+"""Runs playbooks against a simulated world."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from environments import core_environment
 from simulated_site import Site
 
 HERE = Path(__file__).parent
@@ -21,8 +20,6 @@ HERE = Path(__file__).parent
 @pytest.fixture(scope="session")
 def ansible(tmp_path_factory: pytest.TempPathFactory, collections_path: str) -> Iterator[subprocess.Popen[str]]:
     """The ansible-core that is tested, see simulated_ansible.py."""
-    core = os.environ.get("QUORATE_CORE")
-    python = core_environment(core) / "bin/python" if core else sys.executable
     folder = tmp_path_factory.mktemp("ansible")
     environment = {
         "ANSIBLE_CALLBACKS_ENABLED": "keep_results",
@@ -39,7 +36,7 @@ def ansible(tmp_path_factory: pytest.TempPathFactory, collections_path: str) -> 
         "QUORATE_FEWER_FORKS": os.environ.get("QUORATE_FEWER_FORKS", ""),
         "QUORATE_RESULTS": "../world/results",
     }
-    command, pipe = [python, HERE / "simulated_ansible.py"], subprocess.PIPE
+    command, pipe = [sys.executable, HERE / "simulated_ansible.py"], subprocess.PIPE
     with subprocess.Popen(command, env=environment, text=True, stdin=pipe, stdout=pipe) as process:
         yield process  # its input is closed afterwards, which ends it
 

@@ -4,17 +4,15 @@
 """Runs includes and skipped tasks in Ansible's main process, which halves the cost of a simulated run.
 
 Ansible forks for each task and host. Tasks that run a plugin or a module keep their own process, and Ansible's own
-TaskExecutor still produces every result. Written for ansible-core 2.16; "make matrix" runs without it.
+TaskExecutor still produces every result. It uses private API of ansible-core; "make matrix" runs without it.
 """
 
 from __future__ import annotations
 
-import sys
-
+from ansible._internal._task import TaskContext
 from ansible.errors import AnsibleError
 from ansible.executor.process.worker import WorkerProcess
 from ansible.executor.task_executor import TaskExecutor
-from ansible.template import Templar
 
 INCLUDES = ("ansible.builtin.include_role", "ansible.builtin.include_tasks")
 _fork = WorkerProcess.start
@@ -27,7 +25,7 @@ def needs_process(worker: WorkerProcess) -> bool:
     if task.action in INCLUDES:
         return False
     try:
-        return task.evaluate_conditional(Templar(loader=worker._loader, variables=variables), variables)
+        return task._resolve_conditional(task.when, variables)
     except AnsibleError:
         return True  # the task reports the error
 
@@ -39,10 +37,14 @@ def start(worker: WorkerProcess) -> None:
     # The executor templates the task in place, and the other hosts share it.
     task = worker._task.copy(exclude_parent=True, exclude_tasks=True)
     task._parent = worker._task._parent
-    own = (task, dict(worker._task_vars), worker._play_context.copy(), sys.stdin)
     shared = (worker._loader, worker._shared_loader_obj, worker._final_q, worker._variable_manager)
-    result = TaskExecutor(worker._host, *own, *shared).run()
-    worker._final_q.send_task_result(worker._host.name, task._uuid, result, task_fields=task.dump_attrs())
+    with TaskContext.create(task=task, task_vars=dict(worker._task_vars), host_name=worker._host.name):
+        task.squash()
+        result = TaskExecutor(worker._host, worker._play_context.copy(), *shared).run()
+        result.finalize_registered_values()
+        task.ignore_errors = result.ignore_errors
+        task.ignore_unreachable = result.ignore_unreachable
+        worker._final_q.send_task_result(worker._host, task, result)
 
 
 def install() -> None:

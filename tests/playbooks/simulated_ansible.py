@@ -40,7 +40,6 @@ from ansible.module_utils import basic
 from ansible.plugins import loader
 from ansible.plugins.action import ActionBase
 from ansible.plugins.connection import local
-from ansible.utils.unsafe_proxy import wrap_var
 
 ansible.cli.init_plugin_loader([])  # from here on, the collection can be imported
 
@@ -91,8 +90,7 @@ def execute_module(
     for output in ("stdout", "stderr"):
         if output in answer:
             answer.setdefault(f"{output}_lines", answer[output].splitlines())
-    marked: Json = wrap_var(answer)  # as untrusted, like the real one
-    return marked
+    return answer
 
 
 def host_of(action: ActionBase) -> str:

@@ -161,7 +161,7 @@ def reachable(manager: Host) -> int:
     """How many managers are reachable; a node that has just joined has no name yet. None while there is no swarm."""
     try:
         listed = ask(manager, "GET", "/nodes")
-    except (AssertionError, OSError):
+    except AssertionError, OSError:
         return 0
     return sum(node.get("ManagerStatus", {}).get("Reachability") == "reachable" for node in listed)
 

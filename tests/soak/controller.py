@@ -53,7 +53,7 @@ class Process:
         return False
 
     def kill(self) -> None:
-        """Kill it with its workers, each of which has a session of its own since ansible-core 2.19."""
+        """Kill it with its workers, each of which has a session of its own."""
         if self._process.poll() is not None:
             return
         pid = self._process.pid

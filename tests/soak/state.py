@@ -97,7 +97,7 @@ def get(host: Host, path: str, timeout: float = 15) -> Any:
     """The engine's answer, or None if there is none or it is an error."""
     try:
         status, answer = host.api("GET", path, timeout=timeout)
-    except (OSError, LabError, http.client.HTTPException):
+    except OSError, LabError, http.client.HTTPException:
         return None
     return answer if status == 200 else None
 

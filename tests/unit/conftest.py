@@ -13,7 +13,7 @@ import os
 import socket
 import sys
 from pathlib import Path
-from typing import Any, Callable, Dict
+from typing import Any, Callable
 
 import pytest
 from ansible.module_utils import basic
@@ -39,7 +39,7 @@ else:  # the Python of a node, which cannot import the controller's code
 COLLECTIONS_PATH = str(Path(version.__file__).parents[5])
 
 # What run_module returns: the module's JSON result, as the controller receives it.
-RunModule = Callable[..., Dict[str, Any]]
+RunModule = Callable[..., dict[str, Any]]
 
 
 def pytest_make_parametrize_id(val: object, argname: str) -> str | None:

@@ -16,7 +16,7 @@ PLUGINS = "ansible_collections.quorate.swarm.plugins."
 MODULES = sorted(path.stem for path in (Path(__file__).parents[2] / "plugins/modules").glob("*.py"))
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def parse_yaml(text: str) -> Any:
     """Like yaml.safe_load, but quick. Callers share the result, and must not change it."""
     return yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
@@ -34,7 +34,7 @@ def module_of(name: str) -> Any:
     return importlib.import_module(f"{PLUGINS}modules.{name}")
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def options_of(module: str) -> dict[str, Any]:
     """The options of a module. What it says itself of one comes before what a fragment says."""
     documentation = parse_yaml(module_of(module).DOCUMENTATION)

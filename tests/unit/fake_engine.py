@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import copy
 import json
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Callable, Iterator, List, Union
+from typing import Any, Callable, Union
 
 FIXTURES = Path(__file__).parent / "fixtures"
 #: Engine versions whose answers are recorded.
@@ -42,7 +43,7 @@ class Request:
 
 
 #: [status, body] as recorded, an exception of the transport, or what a function makes of the request.
-Answer = Union[List[Any], Exception, Callable[[Request], List[Any]]]
+Answer = Union[list[Any], Exception, Callable[[Request], list[Any]]]
 
 
 class HttpAnswer:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import ast
-from typing import Iterator
+from collections.abc import Iterator
 
 #: Stands for the part of a message that is known only at run time.
 UNKNOWN = "{}"

@@ -8,8 +8,9 @@ from __future__ import annotations
 import ast
 import functools
 import re
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, Iterator
+from typing import Any
 
 import pytest
 import yaml
@@ -25,7 +26,7 @@ COMMAND = re.compile(r"(ansible-playbook )?quorate\.swarm\.(\w+)((?:(?: with)? -
 VERB = re.compile(r"\b(?:[Rr]un|[Ss]ee|playbook|with|and|or|then|first)\b:? quorate\.swarm\.(\w+)(?![\w=-]|\.\w)")
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def options_of(role: str) -> dict[str, Any]:
     text = (ROOT / "roles" / role / "meta/argument_specs.yml").read_text(encoding="utf-8")
     entry_points = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))["argument_specs"]

@@ -40,8 +40,7 @@ def package() -> Outcome:
         entry["doc"]["module"] for entry in described if "docker_host" in entry["doc"].get("options", ())
     )
     group = yaml.safe_load((bare / "meta/runtime.yml").read_text())["action_groups"]["swarm"]
-    # The restic modules were released as members, although they connect to no engine.
-    if [member for member in group if not member.startswith("swarm_restic_")] != connecting:
+    if group != connecting:
         raise StepFailed(
             f"meta/runtime.yml: the action group swarm is there for the connection options. It has {group}, but the "
             f"modules that take these options are {connecting}. Make them equal.\n"

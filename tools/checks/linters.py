@@ -6,32 +6,18 @@
 from __future__ import annotations
 
 import re
+import shutil
 import sys
-from pathlib import Path
 
-import environments
 import yaml
-from environments import CORES
+from environments import NODE_PYTHON, PIP, PYTHON, search_path
 from long_tests import SHARDS
 from stage import COPY, ROOT
 
 from checks.running import BUILD, HOME, VENV_BIN, Outcome, StepFailed, run
 
-#: Development code that is not part of the built collection. It needs Python 3.11, so the matrix leaves it out.
-DEVELOPMENT_DIRECTORIES = (
-    "tools",
-    "tests/faults",
-    "tests/interface",
-    "tests/kernel",
-    "tests/lab",
-    "tests/plans",
-    "tests/playbooks",
-    "tests/scenarios",
-    "tests/soak",
-    "tests/tooling",
-    "benchmarks",
-    "docs/site",
-)
+ANSIBLE_TEST = VENV_BIN.parent / f"lib/python{PYTHON}/site-packages/ansible_test"
+NODE_CODE = ("plugins/modules/", "plugins/module_utils/")
 #: What pip and ansible-test say while they install the tools of a test; it would bury the findings.
 INSTALLATION = re.compile(
     r"( |Collecting |Processing |Installing |Successfully |Looking in |Using cached |Requirement already |Running sanity "
@@ -91,9 +77,6 @@ def workflows() -> Outcome:
     run(*schema, "vendor.github-workflows", *(ROOT / ".github/workflows").iterdir())
     run(*schema, "vendor.renovate", ROOT / ".github/renovate.json")
     run("zizmor", "--quiet", "--offline", ".github")
-    jobs = yaml.safe_load((ROOT / ".github/workflows/test.yml").read_text())["jobs"]
-    if jobs["core"]["strategy"]["matrix"]["core"] != list(CORES):
-        raise StepFailed(f".github/workflows/test.yml: the job core has to run with ansible-core {', '.join(CORES)}.\n")
     jobs = yaml.safe_load((ROOT / ".github/workflows/long.yml").read_text())["jobs"]
     if jobs["shard"]["strategy"]["matrix"]["shard"] != list(SHARDS):
         raise StepFailed(f".github/workflows/long.yml: the job shard has to run {', '.join(SHARDS)}.\n")
@@ -112,29 +95,31 @@ def documentation() -> Outcome:
     return Outcome()
 
 
-def sanity(environment: Path = VENV_BIN.parent, copy: Path = COPY) -> Outcome:
-    """ansible-test sanity: the rules for collections, on the Python of .venv, and for the matrix on all."""
-    provide_pip_bootstrap(environment)
-    exclude = [] if copy == COPY else [f"--exclude={name}/" for name in DEVELOPMENT_DIRECTORIES]
-    # ansible-core 2.22.0 has pylint with a package from GitHub.
-    needed = environment.glob("lib/python*/site-packages/ansible_test/_data/requirements/sanity.*.txt")
+def sanity() -> Outcome:
+    """ansible-test sanity: the rules for collections, on the Python of the controller and on the oldest of a node."""
+    provide_pip_bootstrap()
+    # ansible-core 2.22 has pylint with a package from GitHub.
+    needed = ANSIBLE_TEST.glob("_data/requirements/sanity.*.txt")
     skip = [f"--skip-test={path.name.split('.')[1]}" for path in needed if "@ https:" in path.read_text()]
-    pythons = [f"--python={sys.version_info.major}.{sys.version_info.minor}"] if copy == COPY else []
+    command = ("ansible-test", "sanity", "--color", "no")
     try:
-        run(environment / "bin/ansible-test", "sanity", "--color", "no", *exclude, *skip, *pythons, cwd=copy)
+        run(*command, *skip, f"--python={PYTHON}", cwd=COPY)
+        if not shutil.which(f"python{NODE_PYTHON}", path=search_path()):
+            return Outcome(skipped=1, skip_reasons={f"Python {NODE_PYTHON} is not installed": 1})
+        run(*command, "--test=compile", "--test=import", f"--python={NODE_PYTHON}", *NODE_CODE, cwd=COPY)
     except StepFailed as failed:
         lines = str(failed).splitlines(keepends=True)
         raise StepFailed("".join(line for line in lines if not INSTALLATION.match(line))) from failed
     return Outcome()
 
 
-def provide_pip_bootstrap(environment: Path = VENV_BIN.parent) -> None:
-    """Put a stand-in for the script get-pip.py where the ansible-test of a virtual environment looks before it downloads it.
+def provide_pip_bootstrap() -> None:
+    """Put a stand-in for the script get-pip.py where ansible-test looks before it downloads it.
 
     ansible-test fetches that script from a server of its own, by the version of pip it wants. The stand-in installs the
     same version from the package index, with the pip of .venv.
     """
-    (requirements,) = environment.glob("lib/python*/site-packages/ansible_test/_internal/python_requirements.py")
+    requirements = ANSIBLE_TEST / "_internal/python_requirements.py"
     cache = HOME / ".ansible" / "test" / "cache"
     cache.mkdir(parents=True, exist_ok=True)
     for version in re.findall(r"\bpip='([0-9.]+)'", requirements.read_text()):
@@ -142,5 +127,5 @@ def provide_pip_bootstrap(environment: Path = VENV_BIN.parent) -> None:
             "import subprocess, sys, sysconfig\n"
             "wanted = [word for word in sys.argv[1:] if word not in ('--no-setuptools', '--no-wheel')]\n"
             "install = ['install', '--no-compile', '--target', sysconfig.get_path('purelib')]\n"
-            f"sys.exit(subprocess.call({list(environments.PIP)} + install + wanted))\n"
+            f"sys.exit(subprocess.call({list(PIP)} + install + wanted))\n"
         )

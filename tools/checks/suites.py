@@ -14,13 +14,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import IO
 
-import environments
-from environments import CORES, available_cores, core_environment
+from environments import MissingPython, node_environment
 from stage import COPY, ROOT
 
 from checks.branch_coverage import RECORDING, record_of
 from checks.progress import PLUGIN_PATH, progress_options
-from checks.running import BUILD, IS_STRICT, VENV_BIN, Outcome, StepFailed, as_root, checked, count_cases, run
+from checks.running import BUILD, VENV_BIN, Outcome, StepFailed, as_root, checked, count_cases, run
 
 #: The directories with tests on real hosts.
 REAL_HOSTS = ("tests/lab", "tests/scenarios")
@@ -31,14 +30,12 @@ PACK_ONCE = {"QUORATE_REUSE_MODULES": "1"}
 QUICK = "not slow and not thorough"
 SLOW = "slow and not thorough"
 VENV = VENV_BIN.parent
-#: The simulations of "make test" use the oldest ansible-core: AWX runs it, and its templates trust the most.
-OLDEST_CORE = next(iter(CORES))
+#: The unit tests of the code that runs on managed nodes.
+NODE_TESTS = ("tests/unit/plugins/modules", "tests/unit/plugins/module_utils")
 
 
-def units(core: str = "") -> Outcome:
-    """The unit tests: all of them with an ansible-core, or those of "make test" with that of .venv."""
-    if core:
-        return _unit_tests(f"units-{core}", core_environment(core), "tests/unit")
+def units() -> Outcome:
+    """The unit tests of "make test"."""
     return _unit_tests("units", VENV, *RECORDING, "--numprocesses=2", "-m", QUICK, "tests/unit")
 
 
@@ -47,10 +44,13 @@ def slow_units() -> Outcome:
     return _unit_tests("slow-units", VENV, *RECORDING, "-m", SLOW, "tests/unit")
 
 
-def units_of_nodes() -> Outcome:
-    """The unit tests of the code that runs on managed nodes, on their oldest Python."""
-    oldest = environments.environment("python-3.8")
-    return _unit_tests("units-3.8", oldest, "tests/unit/plugins/modules", "tests/unit/plugins/module_utils")
+def node_units(marks: str = QUICK) -> Outcome:
+    """The unit tests of the code that runs on managed nodes, on their oldest Python and with the oldest Docker SDK."""
+    try:
+        oldest = node_environment()
+    except MissingPython as missing:
+        return Outcome(passed=0, skipped=1, skip_reasons={str(missing): 1})
+    return _unit_tests("node-units", oldest, "--numprocesses=2", "-m", marks, *NODE_TESTS)
 
 
 def _unit_tests(name: str, environment: Path, *arguments: str) -> Outcome:
@@ -58,11 +58,8 @@ def _unit_tests(name: str, environment: Path, *arguments: str) -> Outcome:
     return _pytest(name, environment, "--numprocesses=4", "--dist=loadfile", *arguments, cwd=COPY, variables={})
 
 
-def playbooks(core: str = "") -> Outcome:
-    """Every playbook on simulated swarms: all tests with an ansible-core, or those of "make test" with the oldest."""
-    if core:
-        variables = {"QUORATE_CORE": core}
-        return _pytest(f"playbooks-{core}", VENV, "tests/playbooks", variables=variables)
+def playbooks() -> Outcome:
+    """Every playbook on simulated swarms."""
     return _simulations("playbooks", "-m", QUICK, "tests/playbooks")
 
 
@@ -91,19 +88,17 @@ def thorough_plans() -> Outcome:
     return _simulations("thorough-plans", "-m", "thorough", "tests/plans")
 
 
-def uses_oldest_core() -> bool:
-    """Whether playbooks are simulated with the oldest ansible-core. Without its Python, that of .venv stands in."""
-    return IS_STRICT or OLDEST_CORE in available_cores()
+def playbooks_with_all_forks() -> Outcome:
+    """All tests of the playbooks, with a process for each task as in a real run."""
+    return _pytest("playbooks-with-all-forks", VENV, "tests/playbooks", variables={})
 
 
 def _simulations(name: str, *arguments: str) -> Outcome:
-    oldest = {"QUORATE_CORE": OLDEST_CORE, "QUORATE_FEWER_FORKS": "1"}
-    variables = oldest if uses_oldest_core() else {}
-    return _pytest(name, VENV, "--dist=worksteal", *arguments, variables=variables)
+    return _pytest(name, VENV, "--dist=worksteal", *arguments, variables={"QUORATE_FEWER_FORKS": "1"})
 
 
 def interface() -> Outcome:
-    """The public interface, compared with the records of the released commits."""
+    """The public interface, compared with the record of the last release."""
     return _pytest("interface", VENV, "--numprocesses=0", "tests/interface", variables={})
 
 

@@ -12,7 +12,6 @@ from __future__ import annotations
 import argparse
 import json
 import os
-import shutil
 import subprocess
 import sys
 import textwrap
@@ -30,7 +29,7 @@ from quorate_lab.slots import borrowed_lab  # noqa: E402
 from quorate_lab.user import ControllerUser  # noqa: E402
 
 KINDS = ("services", "networks", "secrets", "configs")
-ANSIBLE = Path(os.environ.get("QUORATE_ANSIBLE") or Path(shutil.which("ansible-playbook") or "").parent)
+ANSIBLE = Path(sys.executable).parent
 COLLECTIONS = Path(os.environ["ANSIBLE_COLLECTIONS_PATH"])
 CALLBACK = "quorate.swarm.summary"
 BEGAN = time.monotonic()

@@ -22,9 +22,11 @@ def pack(directory: Path, target: Path) -> list[str]:
         BadArchive: The directory does not contain one complete swarm state.
     """
     facts = verify(directory, allow_missing_manifest=True)
-    with open_reader(directory) as reader, write_atomically(target) as file, gzip.open(
-        file, "wb", compresslevel=1
-    ) as packed:
+    with (
+        open_reader(directory) as reader,
+        write_atomically(target) as file,
+        gzip.open(file, "wb", compresslevel=1) as packed,
+    ):
         for member in reader.members():
             if member.kind not in (FILE, DIRECTORY) or member.name in facts.ignored:
                 continue

@@ -35,9 +35,9 @@ _SAMPLE = 1000
 _TIME = re.compile(r"(.{19})\.?(\d*)(.+)")
 
 #: A path from the root of a tree, which has the empty one, and its status.
-Entry = t.Tuple[bytes, os.stat_result]
+Entry = tuple[bytes, os.stat_result]
 #: Plain values, of which the first is such a path.
-Row = t.Tuple[t.Any, ...]
+Row = tuple[t.Any, ...]
 
 
 def walk(root: Path, excludes: Excludes, *, is_live: bool = False) -> t.Iterator[Entry]:

@@ -32,7 +32,7 @@ _NODE_KEY = Path(NODE_KEY).name
 _ARCHIVE_NAMES = "swarm_*Z.tar.gz"
 _REPOSITORY_CONFIG = "*/points/config"
 
-_Inode = t.Tuple[int, int]
+_Inode = tuple[int, int]
 
 
 @dataclasses.dataclass(frozen=True)

@@ -41,7 +41,7 @@ class _Shares:
         return _probe(self.points)
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _shares() -> _Shares:
     return _Shares()
 

@@ -42,7 +42,7 @@ _USER_HEADER = b"\x81\xaaUserMsgLen\xce"
 _MOST_BYTES = 20 << 20
 _TIMEOUT = 2.5
 
-Address = t.Tuple[str, int]
+Address = tuple[str, int]
 
 
 class Keyring:

@@ -50,7 +50,7 @@ def mount(origin: str, point: Path, file_system: str, options: t.Iterable[str]) 
     _call("mount", origin, str(point), file_system, flags, ",".join(own))
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _enter_own_namespace() -> None:
     """Enter a new mount namespace. With slave propagation it follows the host's unmounts, and keeps no mount busy."""
     _call("unshare", _CLONE_NEWNS)

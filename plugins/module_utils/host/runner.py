@@ -8,4 +8,4 @@ from __future__ import annotations
 import typing as t
 
 #: Runs a command: argv -> (return code, stdout, stderr). Never through a shell.
-Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
+Runner = t.Callable[[list[str]], tuple[int, str, str]]

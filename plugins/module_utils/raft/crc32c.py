@@ -46,7 +46,7 @@ def _advance(register: int, data: bytes) -> int:
     return register
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _table() -> tuple[int, ...]:
     """The lookup table of the bytewise CRC algorithm."""
     table = []
@@ -78,7 +78,7 @@ def _folded(data: bytes, register: int) -> bytes:
     return (int.from_bytes(rest, "little") ^ carried).to_bytes(len(rest), "little")
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _fold_tables() -> tuple[bytes, ...]:
     """For each byte value, the four bytes with the same effect on the CRC one block later, low byte first."""
     registers = [0]

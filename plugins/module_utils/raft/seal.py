@@ -189,7 +189,7 @@ def _can_stream() -> bool:
     return True
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _xsalsa20() -> t.Any:
     """XSalsa20 of the libsodium that PyNaCl brings or uses; None when it cannot be reached."""
     try:

@@ -104,7 +104,7 @@ Capacity: 1 required number, 2 limit number
 #: Types whose entries an engine writes in random order.
 _MAPS = ("map", "labels", "options")
 
-Value = t.Union[str, int, float, "Hidden", "Masked", t.Tuple[str, ...]]
+Value = t.Union[str, int, float, "Hidden", "Masked", tuple[str, ...]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -138,7 +138,7 @@ class _Field:
     several: bool
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _messages() -> dict[str, dict[int, _Field]]:
     """The fields of each message by number."""
     found: dict[str, dict[int, _Field]] = {}

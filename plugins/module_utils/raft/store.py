@@ -282,8 +282,9 @@ def contents(state_dir: Path, keys: RaftKeys) -> RaftContents:
     log = Log(state_dir)
     swarm = _StoreReplay(log.snapshot.index)
     if log.snapshot.index:
-        with open(log.snapshot.path, "rb") as file, locate_errors(
-            log.snapshot.path, log.snapshot.sealed[0], "the store in it"
+        with (
+            open(log.snapshot.path, "rb") as file,
+            locate_errors(log.snapshot.path, log.snapshot.sealed[0], "the store in it"),
         ):
             # api.Snapshot{membership=2{members=1}, store=3}
             plain = keys.open(Region.in_file(file, *log.snapshot.sealed))

@@ -6,14 +6,13 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 from ..encoding import OMIT_NONE
 from .backup_info import UncommittedChange
 from .manifest import InventoryItem, SwarmObjects
 
 #: Objects by kind, then by `missing`, `added` or `older`.
-Difference = t.Dict[str, t.Dict[str, t.List[InventoryItem]]]
+Difference = dict[str, dict[str, list[InventoryItem]]]
 
 
 @dataclasses.dataclass(frozen=True)

@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 #: The value of a field in a spec; None if the field is not set.
-FieldValue = t.Union[str, int, float, t.List[str], None]
+FieldValue = t.Union[str, int, float, list[str], None]
 
 
 @dataclasses.dataclass(frozen=True)

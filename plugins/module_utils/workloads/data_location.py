@@ -33,9 +33,9 @@ from .overrides.placing_label import recorded_slots
 from .workload import Workloads
 
 #: The ID of the node on whose copy a task ran at the last backup, by service name, slot and data.
-Claims = t.Mapping[t.Tuple[str, int, LocalData], str]
+Claims = t.Mapping[tuple[str, int, LocalData], str]
 #: By node ID and data, the slots that have used that copy, and whether a decision for the copy seems meant for each.
-_Visitors = t.Mapping[t.Tuple[str, LocalData], t.Mapping[int, bool]]
+_Visitors = t.Mapping[tuple[str, LocalData], t.Mapping[int, bool]]
 
 
 class Status(enum.Enum):

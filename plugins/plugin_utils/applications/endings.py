@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity, activity_of
@@ -58,7 +59,7 @@ class Endings:
         assigned = (task for task in self.now.histories[service_id] if task.node_id)
         departures = []
         for history in by_position(assigned):
-            for newer, older in zip(history, history[1:]):
+            for newer, older in itertools.pairwise(history):
                 if newer.id not in known and newer.node_id != older.node_id:
                     departures.append(older)
         return bool(departures) and all(task.position in failing and task.state == "failed" for task in departures)

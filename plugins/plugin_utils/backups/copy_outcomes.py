@@ -39,7 +39,7 @@ def removed_copies(play: Play, host: str) -> dict[str, list[str]]:
 def _made_copies(play: Play, host: str) -> t.Iterator[tuple[str, ArchiveCopyResult]]:
     """Yield each destination that has answered, with its result."""
     outcomes = play.outcome("copies_made", ArchiveCopyResult, host).items
-    for destination, outcome in zip(copy_plan(play), outcomes):
+    for destination, outcome in zip(copy_plan(play), outcomes, strict=False):
         if outcome.value:
             yield destination.target, outcome.value
 

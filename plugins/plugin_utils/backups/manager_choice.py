@@ -107,7 +107,7 @@ def choose(swarm: Swarm, play: Play) -> ManagerChoice:
             other_run.cause if other_run else _objection(candidate, swarm, options, has_peer=len(managers) > 1)
             for candidate in candidates
         ]
-        stoppable = [candidate for candidate, objection in zip(candidates, objections) if not objection]
+        stoppable = [candidate for candidate, objection in zip(candidates, objections, strict=True) if not objection]
         reason = "; ".join(dict.fromkeys(objections))
     if options.method == "hot" or not stoppable:
         chosen = min(candidates, key=lambda candidate: candidate.hot_rank)

@@ -20,7 +20,7 @@ T = t.TypeVar("T")
 U = t.TypeVar("U")
 
 
-def decode_partial(kind: type[T], value: t.Any, path: str = "") -> T:
+def decode_partial[T](kind: type[T], value: t.Any, path: str = "") -> T:
     """Parse a value, and give its missing fields an empty value."""
     return decode(kind, complete(kind, value), path)
 

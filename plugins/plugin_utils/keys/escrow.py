@@ -91,7 +91,7 @@ def load(text: str | None) -> list[EscrowedKey]:
     try:
         content = _in_current_layout(json.loads(text))
         found = [dict(entry) for entry in content["unlock_keys"]]
-    except (KeyError, RecursionError, TypeError, ValueError):
+    except KeyError, RecursionError, TypeError, ValueError:
         raise BadEscrow(attempted, "its content is not JSON with a list of unlock keys", remedy) from None
     if content.get("schema") != SCHEMA:
         cause = f"its schema is not {SCHEMA}, which this version of the collection requires"

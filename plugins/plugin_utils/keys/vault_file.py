@@ -22,7 +22,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_directory
 
-Secrets = t.Sequence[t.Tuple[str, t.Any]]
+Secrets = t.Sequence[tuple[str, t.Any]]
 
 
 class VaultFile:
@@ -132,7 +132,7 @@ class VaultFile:
         try:
             text, dummy, secret = VaultLib(self._secrets).decrypt_and_get_vault_id(encrypted)
             return bytes(text).decode("utf-8"), secret
-        except (AnsibleError, UnicodeDecodeError):
+        except AnsibleError, UnicodeDecodeError:
             cause = f"no vault secret of this run decrypts it (vault IDs: {known})"
             raise BadEscrow(attempted, cause, "Supply the vault password that encrypted the file") from None
 

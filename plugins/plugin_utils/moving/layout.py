@@ -144,7 +144,9 @@ class TaskLayout:
                 continue
             nodes = service.nodes or [move.target]
             numbers = sorted(self.nodes[service.name])
-            self.nodes[service.name] = dict(zip(numbers, nodes) if len(numbers) == len(nodes) else enumerate(nodes, 1))
+            self.nodes[service.name] = dict(
+                zip(numbers, nodes, strict=False) if len(numbers) == len(nodes) else enumerate(nodes, 1)
+            )
             self.specs[service.name] = with_constraints(self.specs[service.name], service.constraints)
             self.homes[service.name] = service.homes
             self.activities[service.name] = service.activity

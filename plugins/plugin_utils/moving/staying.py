@@ -71,7 +71,9 @@ def _mounts(layout: TaskLayout, group: MoveGroup, node_id: str) -> t.Iterator[tu
     """Each mount whose data is not in the group: its service, its spec, and its data on the source and on this node."""
     for slot in group.slots:
         mounts = layout.swarm.services[slot.service].mounts
-        for mount, old, new in zip(mounts, layout.mounts_of(slot, group.source), layout.mounts_of(slot, node_id)):
+        for mount, old, new in zip(
+            mounts, layout.mounts_of(slot, group.source), layout.mounts_of(slot, node_id), strict=False
+        ):
             if old not in group.data and not is_anonymous(mount):
                 yield slot.service, mount, old, new
 

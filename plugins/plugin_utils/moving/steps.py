@@ -169,7 +169,7 @@ def _stack_line(service: MovedService, stack: str) -> str:
 
 def new_lines(step: MoveStep, choice: TargetChoice) -> t.Iterator[str]:
     yield f"Will move {step.title}"
-    for data, size in zip(step.move.data, choice.sizes):
+    for data, size in zip(step.move.data, choice.sizes, strict=False):
         renamed = f" as {data.target}" if data.target != data.source else ""
         if data.is_inner:
             yield f"  {data} will move{renamed} with the data around it"

@@ -109,7 +109,7 @@ class Targets:
                     continue
                 host = self._swarm.hosts[node_id]
                 inquiry = found.setdefault(host, Inquiry(self._swarm.archive_directories(host)))
-                for data, original in zip(self._named_on(group, node_id), self._originals(group)):
+                for data, original in zip(self._named_on(group, node_id), self._originals(group), strict=False):
                     inquiry.data.append({**dataclasses.asdict(data), "options": original.options})
                 inquiry.images = sorted({*inquiry.images, *self._images(group)})
                 paths = (path.target for path in staying_paths(self._layout, group, node_id))
@@ -140,7 +140,9 @@ class Targets:
         arrivals = usable[target]
         data = [
             MovedData(old.kind, old.source, new.source, old.options, old.mount, new.mount, outer != number)
-            for number, (old, new, (outer, dummy)) in enumerate(zip(originals, arrivals, _nesting(originals)))
+            for number, (old, new, (outer, dummy)) in enumerate(
+                zip(originals, arrivals, _nesting(originals), strict=False)
+            )
         ]
         services = [self._service(group, name, target) for name in group.services]
         move = Move(move_id, group.source, target, data, services, self._scope.sources, self._scope.queued_after(group))
@@ -155,7 +157,7 @@ class Targets:
         if self._sources[host].value is None:
             raise Refused(group.attempted, f"{host}: {self._sources[host].cause}", "Nothing was changed")
         own = {self._swarm.services[name].facts.id for name in group.services}
-        for data, found in zip(group.data, self._originals(group)):
+        for data, found in zip(group.data, self._originals(group), strict=False):
             if found.problem:
                 raise Refused(group.attempted, f"{host}: {found.problem}")
             if not found.exists:
@@ -283,7 +285,9 @@ class Targets:
     def _named_on(self, group: MoveGroup, node_id: str) -> list[LocalData]:
         names: dict[LocalData, LocalData] = {}
         for slot in group.slots:
-            for old, new in zip(self._layout.mounts_of(slot, group.source), self._layout.mounts_of(slot, node_id)):
+            for old, new in zip(
+                self._layout.mounts_of(slot, group.source), self._layout.mounts_of(slot, node_id), strict=False
+            ):
                 if names.setdefault(old, new) != new:
                     cause = f"only some of the mounts of {old} have the name of their node as a template"
                     raise Refused(group.attempted, cause, "Write them alike")

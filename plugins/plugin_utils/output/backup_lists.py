@@ -20,7 +20,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
     with_brief,
 )
 
-Backup = t.TypeVar("Backup", StoredArchive, PointOverview)
 _MOST_CONTENT = 8
 
 
@@ -62,7 +61,9 @@ def archive_lines(place: str, archives: t.Sequence[StoredArchive]) -> list[str]:
     return lines or [f"No archives in {place}"]
 
 
-def _by_swarm(place: str, backups: t.Sequence[Backup], noun: str) -> t.Iterator[tuple[str, list[Backup]]]:
+def _by_swarm[Backup: (StoredArchive, PointOverview)](
+    place: str, backups: t.Sequence[Backup], noun: str
+) -> t.Iterator[tuple[str, list[Backup]]]:
     by_swarm = collections.defaultdict(list)
     for backup in backups:
         by_swarm[backup.cluster_id].append(backup)

@@ -25,10 +25,10 @@ _VALUE = re.compile(r"[=/.]\S+$")
 
 def table(rows: t.Sequence[t.Sequence[str]], width: int = 0) -> list[str]:
     """Align the columns. With a width, the last column is wrapped to stay within it."""
-    widths = [max(map(len, column)) for column in zip(*rows)]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=False)]
     lines = []
     for *cells, last in rows:
-        start = "".join(cell.ljust(size) + _GAP for cell, size in zip(cells, widths))
+        start = "".join(cell.ljust(size) + _GAP for cell, size in zip(cells, widths, strict=False))
         if not width or not last or len(start + last) <= width:
             lines.append(start + last)
             continue
@@ -45,7 +45,7 @@ def wrap(line: str, width: int) -> list[str]:
     margin = ""
     start = 0
     clauses = list(_CLAUSE.finditer(line))
-    for clause, following in zip(clauses, [*clauses[1:], None]):
+    for clause, following in zip(clauses, [*clauses[1:], None], strict=False):
         fits = following and len(margin) + following.end() - start <= width and not _COMMAND.match(clause[0])
         if following and (not width or fits):
             continue

@@ -61,5 +61,5 @@ def with_staying_tasks_counted(lines: t.Sequence[str]) -> list[str]:
     if len(tasks) < 2:
         return list(lines)
     brief = f"{len(tasks)} tasks will stay with their data: {abridged(tasks.values())}"
-    replacements = dict(zip(tasks, condensed(list(tasks), brief)))
+    replacements = dict(zip(tasks, condensed(list(tasks), brief), strict=True))
     return [replacements.get(line, line) for line in lines]

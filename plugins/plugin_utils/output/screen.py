@@ -91,7 +91,7 @@ class Screen:
     def _cells(self, row: Part) -> list[str]:
         """A cell of one word is the name of an object, and that of a node only in the columns HOST and NODE."""
         cells = []
-        for heading, cell in zip(row.headings, row.cells):
+        for heading, cell in zip(row.headings, row.cells, strict=False):
             if heading in ("HOST", "NODE"):
                 cells.append(self.names.of(cell))
             else:
@@ -100,6 +100,6 @@ class Screen:
 
     def _show_table(self, headings: t.Sequence[str], rows: t.Sequence[t.Sequence[str]]) -> None:
         """Empty columns are left out."""
-        columns = [column for column in zip(headings, *rows) if any(column[1:])]
-        for line in table(list(zip(*columns)), max(0, self._width - len(_INDENT))):
+        columns = [column for column in zip(headings, *rows, strict=False) if any(column[1:])]
+        for line in table(list(zip(*columns, strict=False)), max(0, self._width - len(_INDENT))):
             self._write(_INDENT + printable(line), Tone.PLAIN)

@@ -97,7 +97,7 @@ def section(
 ) -> Section:
     """Build a section with at most one timeline and one table."""
     cells = [[value if isinstance(value, Element) else cell(value) for value in row] for row in rows]
-    filled_columns = {column for row in cells for column, entry in zip(columns, row) if entry.text}
+    filled_columns = {column for row in cells for column, entry in zip(columns, row, strict=False) if entry.text}
     empty_columns = [column for column in columns if column not in filled_columns]
     return Section(
         title=title,

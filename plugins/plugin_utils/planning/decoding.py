@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parse JSON into the typed values that module_utils/encoding.py writes.
-
-Strings are passed on as the same objects, so that text from a host stays marked as untrusted.
-"""
+"""Parse JSON into the typed values that module_utils/encoding.py writes."""
 
 from __future__ import annotations
 
@@ -17,8 +14,6 @@ from collections import abc
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import key_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
-
-T = t.TypeVar("T")
 
 #: For each annotation of a collection, the class that is built.
 COLLECTIONS: dict[t.Any, type] = {list: list, abc.Sequence: list, tuple: tuple, set: set, frozenset: frozenset}
@@ -33,7 +28,7 @@ class BadResult(SwarmError):
         super().__init__(f"read {path}", problem, "Report this as a defect, unless you supplied the value yourself")
 
 
-def decode(kind: type[T], value: t.Any, path: str = "") -> T:
+def decode[T](kind: type[T], value: t.Any, path: str = "") -> T:
     """Parse a value. Unknown keys are ignored. A class whose JSON differs from its fields defines from_json.
 
     Args:

@@ -11,9 +11,6 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.severity import with_severities
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 
-T_co = t.TypeVar("T_co", covariant=True)
-U = t.TypeVar("U")
-
 _TRACEBACK = "Traceback (most recent call last):"
 
 
@@ -34,10 +31,10 @@ def message_of(registered: t.Mapping[str, t.Any]) -> str:
     )
 
 
-class Outcome(t.Generic[T_co]):
+class Outcome[T]:
     """A task's result. Use the type object where only its success matters."""
 
-    def __init__(self, kind: type[T_co], registered: t.Mapping[str, t.Any], path: str = "") -> None:
+    def __init__(self, kind: type[T], registered: t.Mapping[str, t.Any], path: str = "") -> None:
         self._kind = kind
         self._registered = registered
         self._path = path
@@ -61,12 +58,12 @@ class Outcome(t.Generic[T_co]):
         return str(first.message or "the host did not answer").rstrip(". ")
 
     @functools.cached_property
-    def value(self) -> T_co | None:
+    def value(self) -> T | None:
         """The module's result; None unless the task succeeded. Raises BadResult if it does not match its type."""
         return self.read_as(self._kind) if self.succeeded else None
 
     @functools.cached_property
-    def items(self) -> list[Outcome[T_co]]:
+    def items(self) -> list[Outcome[T]]:
         """The outcomes of a loop's items."""
         return [
             type(self)(self._kind, item, f"{self._path}[{index}]")
@@ -74,14 +71,14 @@ class Outcome(t.Generic[T_co]):
             if isinstance(item, t.Mapping)  # the module dnf returns strings under the same key
         ]
 
-    def loop_item(self, kind: type[U]) -> U:
+    def loop_item[U](self, kind: type[U]) -> U:
         """Return the item of the loop that this outcome belongs to."""
         variable = self._registered.get("ansible_loop_var", "item")
         return self._decode(kind, self._registered.get(variable), f"{self._path}.{variable}")
 
-    def read_as(self, kind: type[U]) -> U:
+    def read_as[U](self, kind: type[U]) -> U:
         """Parse the result however the task ended, for the facts that a module also returns when it fails."""
         return self._decode(kind, with_severities(self._registered), self._path)
 
-    def _decode(self, kind: type[U], value: t.Any, path: str) -> U:
+    def _decode[U](self, kind: type[U], value: t.Any, path: str) -> U:
         return decode(kind, value, path)

@@ -17,7 +17,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swa
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import PlaySettings, SwarmSettings
 
-T = t.TypeVar("T")
 #: The registered result of a task on one host, before it is parsed.
 RawResult = t.Mapping[str, t.Any]
 
@@ -135,7 +134,7 @@ class Play:
         """The variables that all operations share."""
         return self.options_for(SwarmOptions)
 
-    def options_for(self, kind: type[T]) -> T:
+    def options_for[T](self, kind: type[T]) -> T:
         """Return the variables of the running role. Those that it does not have keep their defaults."""
         if kind not in self._options:
             self._options[kind] = decode(kind, self.options)
@@ -154,7 +153,7 @@ class Play:
             raise UndeclaredInput(name)
         return self.task_results.get(name, {})
 
-    def outcomes(self, name: str, kind: type[T]) -> t.Mapping[str, Outcome[T]]:
+    def outcomes[T](self, name: str, kind: type[T]) -> t.Mapping[str, Outcome[T]]:
         """Return a registered result for each host that did not skip the task."""
         if (name, kind) not in self._outcomes:
             self._outcomes[name, kind] = {
@@ -164,7 +163,7 @@ class Play:
             }
         return self._outcomes[name, kind]
 
-    def outcome(self, name: str, kind: type[T], host: str | None = None) -> Outcome[T]:
+    def outcome[T](self, name: str, kind: type[T], host: str | None = None) -> Outcome[T]:
         """Return the result on one host, or that of a task with run_once. It is skipped if none is registered."""
         registered = self._results(name)
         for candidate in registered if host is None else [host]:
@@ -172,7 +171,7 @@ class Play:
                 return self.outcomes(name, kind)[candidate]
         return self.OUTCOME(kind, {}, name)
 
-    def required(self, name: str, kind: type[T]) -> T:
+    def required[T](self, name: str, kind: type[T]) -> T:
         """Return the result of a task with run_once that must have run, such as an earlier plan. Raises BadResult."""
         outcome = self.outcome(name, kind)
         return outcome.value or outcome.read_as(kind)

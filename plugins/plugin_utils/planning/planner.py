@@ -12,8 +12,6 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import with_their_swarms
 
-Decide = t.TypeVar("Decide", bound=t.Callable[[Play], Plan])
-
 
 class Scope(enum.Enum):
     """The hosts that a phase plans for."""
@@ -85,7 +83,7 @@ class Planner:
             phase, settings=[*self._settings, *phase.settings], subject=self._subject
         )
 
-    def phase(
+    def phase[Decide: t.Callable[[Play], Plan]](
         self,
         *,
         required: t.Sequence[str] = (),

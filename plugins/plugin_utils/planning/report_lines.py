@@ -14,7 +14,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, strays
 
-T = t.TypeVar("T")
 _RECOVER = (
     "Bring the other managers back. If too few are left, print the plan of a recovery: "
     "ansible-playbook quorate.swarm.recover_quorum"
@@ -34,7 +33,7 @@ def quorum_line(info: HostInfo) -> str:
     return ". ".join([quorum_summary(info.quorum), *reasons])
 
 
-def report_swarms(
+def report_swarms[T](
     infos: HostInfos, swarms: t.Sequence[Swarm], outcomes: t.Mapping[str, Outcome[T]], describe: t.Callable[[T], str]
 ) -> Plan:
     """Report one line per swarm. Failed swarms, and hosts with a problem that are in no swarm, become failures.

@@ -36,7 +36,7 @@ def timeline(phases: t.Sequence[Phase], now: float) -> list[str]:
     elapsed = [round(time - times[0]) for time in times]
     lines = [f"{elapsed[-1]} s in all:"]
     idle_seconds = 0
-    for phase, start, end in zip(phases, elapsed, elapsed[1:]):
+    for phase, start, end in zip(phases, elapsed, elapsed[1:], strict=False):
         if phase.is_idle:
             idle_seconds += end - start
             continue

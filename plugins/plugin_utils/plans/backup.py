@@ -189,7 +189,7 @@ def report(play: Play) -> BackupReport:
     summary = report_swarms(infos, swarms, outcomes, lambda backup: describe_backup(backup, copies[backup.archive]))
     result = BackupReport(lines=summary.lines, failures=summary.failures, good=False, swarms=[], retry=[])
     checked = _checked_applications(play, choices)
-    for number, (choice, line) in enumerate(zip(choices, summary.lines)):
+    for number, (choice, line) in enumerate(zip(choices, summary.lines, strict=False)):
         swarm = choice.swarm
         backup = backups.get(swarm.host or "")
         if swarm.problem or backup is None:

@@ -177,14 +177,14 @@ def _table(events: t.Sequence[HistoryEvent]) -> list[str]:
         rows += [("", "", "", "", change) for change in others]
     if not any(event.time for event in events):  # a comparison has no times
         rows = [row[1:] for row in rows]
-    return [_with_table_row(line, rows[0], row) for line, row in zip(table(rows), rows)]
+    return [_with_table_row(line, rows[0], row) for line, row in zip(table(rows), rows, strict=False)]
 
 
 def _with_table_row(line: str, headings: t.Sequence[str], row: t.Sequence[str]) -> str:
     """The summary callback prints the headings itself."""
     if row is headings:
         return detail(line)
-    return with_brief(line, {heading.upper() or "CHANGE": cell for heading, cell in zip(headings, row)})
+    return with_brief(line, {heading.upper() or "CHANGE": cell for heading, cell in zip(headings, row, strict=False)})
 
 
 def brief(event: HistoryEvent) -> list[str]:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import time_of_name
@@ -30,7 +29,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
 
 PLANNER = Planner(subject=EACH_SWARM)
-T = t.TypeVar("T")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -125,7 +123,7 @@ def _wanted_swarm(play: Play, host: str) -> str:
     return play.for_host(host).shared.swarm_archive_cluster_id or ""
 
 
-def _values(play: Play, name: str, kind: type[T]) -> dict[str, T]:
+def _values[T](play: Play, name: str, kind: type[T]) -> dict[str, T]:
     """The results of the hosts on which a task has succeeded."""
     return {host: outcome.value for host, outcome in play.outcomes(name, kind).items() if outcome.value}
 

@@ -89,7 +89,7 @@ def _vars_files(play: t.Any, template: t.Callable[[t.Any], t.Any]) -> t.Iterator
         for name in entry if isinstance(entry, list) else [entry]:
             try:
                 path = loader.path_dwim_relative_stack(play.get_search_path(), "vars", template(name))
-            except (AnsibleFileNotFound, AnsibleUndefinedVariable):
+            except AnsibleFileNotFound, AnsibleUndefinedVariable:
                 continue
             content = loader.load_from_file(path) or []
             yield from content if isinstance(content, list) else [content]

@@ -32,7 +32,7 @@ def installed_schedules(found: str) -> t.Iterator[InstalledSchedule]:
             words = shlex.split(text.replace("%%", "%").replace("$$", "$") if is_unit else text.replace("\\%", "%"))
             inventory, *arguments = words[words.index("-i") + 1 :]
             playbook, *arguments = arguments[2:] if arguments[0] == "-e" else arguments  # a time limit may come first
-        except (IndexError, ValueError):  # this collection did not write it
+        except IndexError, ValueError:  # this collection did not write it
             continue
         yield InstalledSchedule(
             name=file.removesuffix(".service") if is_unit else jobs.pop(path, ""),

@@ -26,8 +26,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.yaml_mistak
     destination_warnings,
 )
 
-_S = t.TypeVar("_S", bound="Settings")
-
 #: The variable in which roles/swarm/tasks/enter.yml registers the result of swarm_entry.
 ENTRY = "__swarm_entry"
 #: The key under which a plan's result has the settings that hosts take from a swarm; see swarm_settings.py.
@@ -100,7 +98,7 @@ class Settings:
     borrows: bool = True  #: whether the settings apply that a plan has passed on to this host
 
     @classmethod
-    def of(cls: type[_S], plugin: t.Any, variables: t.Mapping[str, t.Any], role: str = "") -> _S:
+    def of(cls, plugin: t.Any, variables: t.Mapping[str, t.Any], role: str = "") -> t.Self:
         """Return the settings for an action or lookup plugin. Outside a role, name the role that is about to run."""
         names = [variables.get("ansible_role_name") or "", *variables.get("ansible_parent_role_names", ())]
         roles = [role] if role else [name.removeprefix(_COLLECTION) for name in names if name.startswith(_COLLECTION)]
@@ -149,7 +147,7 @@ class Settings:
                 loans.update(result[BORROWED]["hosts"].get(self.variables["inventory_hostname"], {}))
         return loans
 
-    def for_host(self: _S, host: str) -> _S:
+    def for_host(self, host: str) -> t.Self:
         """Return what a host of the play sets itself for this task."""
         if host == self.variables["inventory_hostname"]:
             return dataclasses.replace(self, borrows=False)
@@ -159,14 +157,14 @@ class Settings:
             self, variables=variables, template=lambda value: templar().template(value), borrows=False
         )
 
-    def owner_of(self: _S, *names: str) -> _S:
+    def owner_of(self, *names: str) -> t.Self:
         """Return the settings of the host from which this one borrows one of some secret variables, or else its own."""
         for name in names:
             if self.task and "host" in self.borrowed.get(name, ()):
                 return self.for_host(self.borrowed[name]["host"])
         return self
 
-    def for_delegate(self: _S, delegate: str | None) -> _S:
+    def for_delegate(self, delegate: str | None) -> t.Self:
         """A delegated task has the variables of its own host, but acts on the engine of another."""
         hosts = self.variables.get("hostvars", {})
         if not delegate or delegate not in hosts:

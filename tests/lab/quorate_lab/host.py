@@ -226,7 +226,7 @@ class Host:
         def answers() -> bool:
             try:
                 return self.api("GET", "/_ping")[0] == 200
-            except (OSError, HTTPException, LabError):
+            except OSError, HTTPException, LabError:
                 return False
 
         wait_until(answers, timeout=self.BOOT_TIMEOUT, what=f"the engine of {self.name}")

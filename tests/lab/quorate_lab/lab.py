@@ -321,7 +321,7 @@ def _host_status(host: Host) -> dict[str, Any]:
             swarm_state = info["Swarm"]["LocalNodeState"] if status == 200 else f"error {status}"
             if swarm_state == "active":
                 swarm_state = "manager" if info["Swarm"]["ControlAvailable"] else "worker"
-        except (OSError, LabError):
+        except OSError, LabError:
             swarm_state = "no answer"
     return {
         "name": host.name,

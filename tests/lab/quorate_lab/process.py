@@ -10,12 +10,8 @@ import subprocess
 import time
 from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from typing import TypeVar
 
 from .errors import LabError
-
-T = TypeVar("T")
-R = TypeVar("R")
 
 
 def execute(
@@ -56,7 +52,7 @@ def execute(
     return result
 
 
-def in_parallel(function: Callable[[T], R], items: Iterable[T]) -> list[R]:
+def in_parallel[T, R](function: Callable[[T], R], items: Iterable[T]) -> list[R]:
     """Call *function* once for every item at the same time and return the results in order.
 
     All calls are finished when it returns; the first exception, if any, is raised then.

@@ -85,7 +85,9 @@ class Preconditions:
             self.violations.append(f"{step.kind} follows on {step.host}")
 
     def _depends_on(self, step: CallRecord, failed: CallRecord) -> bool:
-        if any(all(map(fnmatchcase, (self._playbook, failed.kind, step.kind), rule)) for rule in INDEPENDENT):
+        if any(
+            all(map(fnmatchcase, (self._playbook, failed.kind, step.kind), rule, strict=False)) for rule in INDEPENDENT
+        ):
             return False
         if failed.kind == step.kind and failed.host != step.host and step.kind in PARALLEL:
             return False

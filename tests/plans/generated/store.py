@@ -107,7 +107,7 @@ def stored_workloads(orchestrator):
             for each in services
             for task in orchestrator.tasks[each["Spec"]["Name"]]
         ],
-        "nodes": map(_node, ids, ids.values()),
+        "nodes": map(_node, ids, ids.values(), strict=False),
         "clusters": [{1: "cluster"}],
     }
     return StoredWorkloads(

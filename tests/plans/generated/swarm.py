@@ -111,8 +111,9 @@ class Swarm:
             return real_gmtime(self.orchestrator.now if seconds is None else seconds)
 
         modules = {each.__name__: functools.partial(each, self) for each in STAND_INS}
-        with mock.patch.dict(MODULES, modules), mock.patch.multiple(
-            time, time=lambda: self.orchestrator.now, gmtime=gmtime
+        with (
+            mock.patch.dict(MODULES, modules),
+            mock.patch.multiple(time, time=lambda: self.orchestrator.now, gmtime=gmtime),
         ):
             yield
 

@@ -75,8 +75,9 @@ def changed_service(name: str, change: Callable[[Json, list], None]) -> Iterator
                 change(service["Spec"]["TaskTemplate"]["ContainerSpec"], tasks)
         return services
 
-    with mock.patch.object(data, "applications_of", applications_of), mock.patch.object(
-        workloads, "applications_of", applications_of
+    with (
+        mock.patch.object(data, "applications_of", applications_of),
+        mock.patch.object(workloads, "applications_of", applications_of),
     ):
         yield
 
@@ -104,7 +105,8 @@ def verifier(user: User, result: str = "checked", problem: str = "") -> Iterator
     def directory() -> str:
         return tempfile.mkdtemp(dir=user.world.folder)
 
-    with mock.patch.dict(MODULES, swarm_data_verify=swarm_data_verify), mock.patch.object(
-        evidence, "create_temporary_directory", directory
+    with (
+        mock.patch.dict(MODULES, swarm_data_verify=swarm_data_verify),
+        mock.patch.object(evidence, "create_temporary_directory", directory),
     ):
         yield

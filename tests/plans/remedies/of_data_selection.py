@@ -63,8 +63,10 @@ def bind_mount(user, path, *, read_only=False, **facts):
         return answer
 
     user.world.swarms[RED]["applications"]["db"]["labels"] = {"quorate.swarm.backup": "true"}
-    with changed_service("db", mount), changed_facts("w1", **facts), mock.patch.dict(
-        MODULES, swarm_data_backup=swarm_data_backup
+    with (
+        changed_service("db", mount),
+        changed_facts("w1", **facts),
+        mock.patch.dict(MODULES, swarm_data_backup=swarm_data_backup),
     ):
         yield
 
@@ -241,9 +243,11 @@ def the_path_of_a_standalone_container_is_selected(user, words):
 
     with_data(user)
     proxy = StandaloneContainer("proxy", "proxy:1", [ContainerMount("/srv/proxy", "/data", read_only=False)])
-    with bind_mount(user, "/srv/proxy", standalone=[proxy]), changed_service(
-        "db", lambda container, tasks: container["Mounts"].pop()
-    ), mock.patch.dict(MODULES, swarm_storage_info=swarm_storage_info):
+    with (
+        bind_mount(user, "/srv/proxy", standalone=[proxy]),
+        changed_service("db", lambda container, tasks: container["Mounts"].pop()),
+        mock.patch.dict(MODULES, swarm_storage_info=swarm_storage_info),
+    ):
         path = listed(back_up(user, 1, swarm_data_select=["all"]), rf"{words}.* Add (\S+) to swarm_data_select")
         assert words not in back_up(user, swarm_data_select=["all", *path]).output
     assert "/srv/proxy" in newest_sources(user)
@@ -259,9 +263,11 @@ def an_image_without_room_is_selected(user, words):
 
     with_data(user)
     image = ImageInfo("sha256:" + "a" * 64, ["queue:1"], ["id-of-queue"], size=10**9)
-    with changed_facts("m1", images=[image]), mock.patch.object(
-        Catalog, "free_bytes", return_value=10**9
-    ), mock.patch.dict(MODULES, swarm_data_backup=swarm_data_backup):
+    with (
+        changed_facts("m1", images=[image]),
+        mock.patch.object(Catalog, "free_bytes", return_value=10**9),
+        mock.patch.dict(MODULES, swarm_data_backup=swarm_data_backup),
+    ):
         user.inventory["swarm_data_images"] = listed(back_up(user, 1), rf"add (\S+) {words}")
         assert not requested
         assert words not in back_up(user).output and requested == [image.id]

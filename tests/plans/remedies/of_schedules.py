@@ -97,8 +97,10 @@ def control_host(user: User, *, has_systemd: bool = True) -> Iterator[Json]:
             return {"changed": True}
         return answer(run, name, options, host, check)
 
-    with mock.patch.dict(MODULES, modules), mock.patch.dict(PROGRAMS, programs), mock.patch.object(
-        Run, "_answer", with_removals
+    with (
+        mock.patch.dict(MODULES, modules),
+        mock.patch.dict(PROGRAMS, programs),
+        mock.patch.object(Run, "_answer", with_removals),
     ):
         yield user.world.hosts["control"]
 

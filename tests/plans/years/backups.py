@@ -129,7 +129,7 @@ class Backups(History):
             if is_dump and not self.site.failing_uploads.isdisjoint(members):
                 continue
             snapshot = ""
-            for entry, data in zip(group.data, members):
+            for entry, data in zip(group.data, members, strict=False):
                 if data in self.site.failing_uploads:
                     continue
                 self._record_lineage(entry, data)

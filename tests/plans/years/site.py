@@ -91,7 +91,7 @@ class Site:
         self.selects_all = self.chance.random() < 0.5  #: otherwise the services have the label
         self.day = 0
         # In the past, because `latest` ignores points that are dated in the future.
-        self.now = datetime.datetime(2015, 1, 1, 2, tzinfo=datetime.timezone.utc) + seed % 1461 * _DAY
+        self.now = datetime.datetime(2015, 1, 1, 2, tzinfo=datetime.UTC) + seed % 1461 * _DAY
         self.diary = []
         self.services = []
         self.data = []  #: what exists

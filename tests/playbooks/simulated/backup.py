@@ -82,7 +82,7 @@ def read_archive(call: Call, archive: str) -> Json:
     try:
         content: Json = json.loads(call.path(archive).read_text())
         return content
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise Failed(f"Could not read the archive {archive}: it is damaged or not there.", "bad_archive") from None
 
 

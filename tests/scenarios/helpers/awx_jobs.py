@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs what a Controller has declared as AWX 24.6.1 does, but without a container.
 
-Each job runs through ansible-runner on ansible-core 2.16. Its project, home and temporary directories are deleted afterwards.
+Each job runs through ansible-runner. Its project, home and temporary directories are deleted afterwards.
 The lab's inventory stands in for the machine credential.
 """
 
@@ -25,8 +25,6 @@ from helpers.controller import Controller, Json, answer_problems
 from helpers.runner import check_no_secret, collections_path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "tools"))
-
-from environments import core_environment
 
 
 @dataclass(frozen=True)
@@ -71,7 +69,7 @@ class Awx:
         self.secrets: list[str] = []
         self._inventory: Json = {}
         self._environment = {
-            "PATH": f"{core_environment('2.16')}/bin:/usr/bin:/bin:/usr/sbin:/sbin",
+            "PATH": f"{Path(sys.executable).parent}:/usr/bin:/bin:/usr/sbin:/sbin",
             "LC_ALL": "C.UTF-8",
             "HOME": str(folder),
         }

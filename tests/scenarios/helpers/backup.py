@@ -143,7 +143,7 @@ def is_healthy(manager: Host) -> bool:
     """Whether every node is ready, every manager reachable, and one of them the leader."""
     try:
         standings = list(nodes(manager).values())
-    except (AssertionError, OSError):
+    except AssertionError, OSError:
         return False
     return standings.count("leader") == 1 and set(standings) <= {"leader", "reachable", "ready"}
 

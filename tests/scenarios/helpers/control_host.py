@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import os
 import shutil
 import subprocess
 import sys
@@ -17,7 +16,7 @@ from quorate_lab.process import wait_until
 
 COMPILED = shutil.ignore_patterns("__pycache__", "*.so")
 #: The directory of the Ansible programs that run the tests.
-PROGRAMS = Path(os.environ.get("QUORATE_ANSIBLE") or Path(sys.executable).parent)
+PROGRAMS = Path(sys.executable).parent
 _PACKAGES = "ansible ansible_core-* [Jj]inja2* jmespath markupsafe packaging resolvelib* yaml".split()
 _MONITOR = """\
 import fake_monitor, json, pathlib, sys

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 import sys
 import tempfile
@@ -26,7 +25,7 @@ def environment(lab: Lab, home: Path, names: Mapping[str, str]) -> dict[str, str
     configuration.write_text("".join([*entries, f"Host *\n  IdentityFile {lab.files.key}\n"]))
     return {
         "HOME": str(home),
-        "PATH": f"{os.environ.get('QUORATE_ANSIBLE') or Path(sys.executable).parent}:/usr/local/bin:/usr/bin:/bin",
+        "PATH": f"{Path(sys.executable).parent}:/usr/local/bin:/usr/bin:/bin",
         "LC_ALL": "C.UTF-8",
         "ANSIBLE_SSH_CONTROL_PATH_DIR": str(lab.files.control_socket("m1").parent),  # the home is too deep for a socket
         "ANSIBLE_REMOTE_USER": "root",
@@ -41,7 +40,7 @@ def run_as_new_user(script: str, directory: Path, env: Mapping[str, str], *, typ
 
 def unprivileged_user(lab: Lab) -> ControllerUser:
     """One who can read the collection, but has not installed it."""
-    ansible = Path(os.environ.get("QUORATE_ANSIBLE") or Path(sys.executable).parent)
+    ansible = Path(sys.executable).parent
     return ControllerUser(lab, ansible, [Path(collections_path())])
 
 

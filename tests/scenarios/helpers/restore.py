@@ -65,7 +65,7 @@ def managers(manager: Host) -> set[str]:
     """Host names of the managers that are reachable, the leader included; none while there is no leader."""
     try:
         standings = nodes(manager)
-    except (AssertionError, OSError):
+    except AssertionError, OSError:
         return set()
     return {name for name, standing in standings.items() if standing in ("leader", "reachable")}
 

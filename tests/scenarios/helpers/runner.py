@@ -193,7 +193,7 @@ class Runner:
         if not result.exists():
             raise AssertionError(f"{name} on {host}: no result\n{run.readable()[-8000:]}")
         answer: dict[str, Any] = json.loads(result.read_text())
-        answer.pop("invocation", None)  # since ansible-core 2.22, later tasks get the options as they were given
+        answer.pop("invocation", None)  # later tasks get the options as they were given
         check_no_secret(json.dumps(answer), [name, "result"])
         return answer
 
@@ -248,8 +248,8 @@ def collections_path() -> str:
 
 
 def _tool(name: str) -> str:
-    """A program of Ansible: that of the directory $QUORATE_ANSIBLE, by default that beside this Python, else on PATH."""
-    beside = Path(os.environ.get("QUORATE_ANSIBLE") or Path(sys.executable).parent, name)
+    """A program of Ansible: that beside this Python, else on PATH."""
+    beside = Path(sys.executable).with_name(name)
     found = str(beside) if beside.exists() else shutil.which(name)
     if not found:
         raise AssertionError(f"{name} is neither beside {sys.executable} nor on PATH")
@@ -313,7 +313,7 @@ def _execute(
 
 
 def _kill_with_workers(pid: int) -> None:
-    """Kill a run of Ansible. Since ansible-core 2.19, each of its workers has a session of its own."""
+    """Kill a run of Ansible. Each of its workers has a session of its own."""
     workers = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
     for leader in (pid, *map(int, workers)):
         with suppress(ProcessLookupError):

@@ -120,7 +120,7 @@ def outcome_of(status, stats):
 def _has_grown(old, new):
     if re.fullmatch(r"(\d+( items)?(, )?)+", old):
         old_counts, new_counts = (sorted(map(int, re.findall(r"\d+", text))) for text in (old, new))
-        return len(old_counts) == len(new_counts) and all(map(operator.le, old_counts, new_counts))
+        return len(old_counts) == len(new_counts) and all(map(operator.le, old_counts, new_counts, strict=False))
     return Counter(old.split(", ")) <= Counter(new.split(", "))
 
 

@@ -95,9 +95,10 @@ def boot(
     That is done in a private folder beside a state directory, which need not exist. A requested engine version that is
     not installed is unpacked there first.
     """
-    with create_drill_folder(place) as folder, open_in_work_folder(
-        path, unlock_keys=unlock_keys, at=at, folder=folder
-    ) as found:
+    with (
+        create_drill_folder(place) as folder,
+        open_in_work_folder(path, unlock_keys=unlock_keys, at=at, folder=folder) as found,
+    ):
         info = _raft_info(found, read_specs=read_specs)
         root = None
         if unpack:

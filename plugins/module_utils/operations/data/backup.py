@@ -175,9 +175,11 @@ class DataBackup:
         copied = []
         others = []
         seen: set[Path] = set()
-        with self._record_failure(), _name_data_in_errors(
-            item for group in groups for item in group.items
-        ), contextlib.ExitStack() as cleanup:
+        with (
+            self._record_failure(),
+            _name_data_in_errors(item for group in groups for item in group.items),
+            contextlib.ExitStack() as cleanup,
+        ):
             for group in groups:
                 with self._record_failure(), self._explain_errors(group.items):
                     backup = FileBackup(self._host, self._volumes, self._uploads, self._pause, group.items)

@@ -50,7 +50,7 @@ class FileBackupOutcome:
     changed_entry: bytes | None = None  #: the relative path of an entry that changed during the pause
 
 
-Upload = t.Callable[[], t.List[FileBackupOutcome]]
+Upload = t.Callable[[], list[FileBackupOutcome]]
 
 
 def _are_small(items: t.Sequence[Item]) -> bool:

@@ -32,7 +32,7 @@ from ...workloads.overrides.registry import overrides_of
 from ..backups.check import open_in_work_folder
 from ..backups.drill import Drill, create_drill_folder
 
-Objects = t.Dict[str, t.List[Json]]
+Objects = dict[str, list[Json]]
 Result = t.TypeVar("Result")
 
 

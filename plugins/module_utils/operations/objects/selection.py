@@ -14,7 +14,7 @@ from ...raft.history import selector_matches
 from ...raft.past import PastObject
 
 #: Kind and name of an object.
-Key = t.Tuple[str, str]
+Key = tuple[str, str]
 
 #: Networks that every swarm has, and no list shows.
 PREDEFINED = (("networks", "bridge"), ("networks", "host"))

@@ -25,7 +25,7 @@ from .root_ca import valid_certificate
 from .stored import ATTEMPTED, StoredState
 
 #: The content of each file to write, by its name in the state directory. docker-state.json comes last.
-Replacements = t.Dict[str, bytes]
+Replacements = dict[str, bytes]
 
 _WRITE_ROOT = "write the root CA certificate from the raft store"
 _REISSUE = "issue a new certificate for the same node and key"

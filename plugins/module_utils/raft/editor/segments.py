@@ -13,7 +13,7 @@ from ..crc32c import crc32c
 from ..protobuf import message
 
 #: The type and the data of a record. Its checksum is computed when it is written.
-Content = t.Tuple[int, bytes]
+Content = tuple[int, bytes]
 
 
 def metadata_of(segment: wal.Segment) -> bytes:

@@ -101,7 +101,7 @@ class Site:
         """
         try:
             yield
-        except (AnsibleError, SwarmError):
+        except AnsibleError, SwarmError:
             self.unreadable.append(what)
 
     def _add_secret(self, name: str, origin: str) -> Template:

@@ -81,7 +81,7 @@ def copy_plan(wanted: t.Sequence[Json], *, hosts: t.Sequence[str]) -> list[Json]
             "keep": retention.keep_rules(copy),
             "target": plan.target,
         }
-        for index, (copy, plan) in enumerate(zip(wanted, planned))
+        for index, (copy, plan) in enumerate(zip(wanted, planned, strict=False))
     ]
 
 

@@ -109,7 +109,7 @@ def _swarms(plan: Json) -> list[Swarm]:
     return swarms
 
 
-def _report(
+def _report[T](
     plan: Json,
     outcomes: t.Mapping[str, Outcome[T]],
     describe: t.Callable[[T], str],
@@ -119,7 +119,11 @@ def _report(
     swarms = _swarms(plan)
     report = report_swarms({}, swarms, outcomes, describe)
     lines = report.lines
-    failures = [line for swarm, line in zip(swarms, lines) if line in report.failures or swarm.host in failed_later]
+    failures = [
+        line
+        for swarm, line in zip(swarms, lines, strict=False)
+        if line in report.failures or swarm.host in failed_later
+    ]
     for other in plan["others"]:
         if other["problem"]:
             failures.append(f"host {other['host']}: FAILED: {other['problem']}")

@@ -57,7 +57,7 @@ def cron_fields(text: str) -> dict[str, str]:
     """The five fields of a cron schedule, by the names of ansible.builtin.cron."""
     if not schedule.CRONTAB.fullmatch(text):
         raise Refused("write the schedule", f"{text!r} is not five fields of a crontab", "Use a form such as 0 2 * * *")
-    return dict(zip(("minute", "hour", "day", "month", "weekday"), text.split()))
+    return dict(zip(("minute", "hour", "day", "month", "weekday"), text.split(), strict=False))
 
 
 def schedule_command(words: t.Iterable[object], style: str) -> str:

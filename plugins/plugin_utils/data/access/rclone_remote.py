@@ -68,7 +68,7 @@ def _logs_in(remote: Remote) -> bool:
         done = subprocess.run(
             command, env=remote.environment, stdin=subprocess.DEVNULL, capture_output=True, timeout=30, check=False
         )
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return False
     return done.returncode in (0, RCLONE_NOT_FOUND)
 

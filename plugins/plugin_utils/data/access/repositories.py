@@ -87,7 +87,7 @@ def other_repositories(settings: Settings, used: Repository) -> list[Repository]
     """The valid entries of swarm_data_copies, apart from the one in use. None if they are in a vault that is not open."""
     try:
         parsed = [entry.parsed for entry in copies_of(settings.get(COPIES), used)]
-    except (AnsibleError, SwarmError):
+    except AnsibleError, SwarmError:
         return []
     return [other for other in parsed if isinstance(other, Repository) and other.variable != used.variable]
 

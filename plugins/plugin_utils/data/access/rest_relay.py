@@ -119,7 +119,7 @@ class _Relay(http.server.ThreadingHTTPServer):
                 if answer.status != 200:
                     return False
                 entries = json.load(answer) or ()
-        except (OSError, http.client.HTTPException, ValueError):
+        except OSError, http.client.HTTPException, ValueError:
             return False
         names = {entry["name"] if isinstance(entry, dict) else entry for entry in entries}  # protocol version 2 or 1
         return bool(names) and name not in names if directory else not names

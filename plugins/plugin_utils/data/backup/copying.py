@@ -326,7 +326,7 @@ class _Update:
         """Read copied points back, and remove them on failure, because the next run assumes that listed points were verified."""
         try:
             self._read_back(point)
-        except (SwarmError, OSError):
+        except SwarmError, OSError:
             manifests = [listed.snapshot for listed in self._listing.points if listed.id == point.id]
             with _record_failure(self._outcome, f"Recovery point {point.id} is still listed there: "):
                 self._target.repository.restic(POINTS).forget(manifests)

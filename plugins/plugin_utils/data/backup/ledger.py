@@ -46,7 +46,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
 
-Key = t.Tuple[str, LocalData]
+Key = tuple[str, LocalData]
 
 
 def ledger_of(points: t.Iterable[Point]) -> Ledger:
@@ -486,7 +486,7 @@ class LedgerComparison:
         A task gets no claim on its new data while its old one is broken. A stopped service keeps its claims.
         """
         claims = {(use.service, use.template): use for use in before}
-        for use, counted in zip(item.uses, self.uses_of(item)):
+        for use, counted in zip(item.uses, self.uses_of(item), strict=False):
             key = f"{use.service}:{use.template}"
             slots = [slot for slot in counted.slots if slot not in use.slots or (key, slot) not in self._blocked]
             if slots:

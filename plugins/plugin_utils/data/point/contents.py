@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import ARCHIVE
 
 #: What a point has: the lineages of its copies, and the following.
-Contents = t.FrozenSet[str]
+Contents = frozenset[str]
 POINT = "point"
 IMAGE = "image:"
 #: Begins an entry `LINEAGE:PATTERN` for paths that a copy lacks.
@@ -51,7 +51,7 @@ def covers(contents: Contents, copy: Copy) -> bool:
     return copy.lineage in contents and excludes_of(contents).get(copy.lineage, set()) <= set(copy.excludes)
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def excludes_of(contents: Contents) -> t.Mapping[str, t.AbstractSet[str]]:
     """The patterns of each lineage that has any."""
     found: dict[str, set[str]] = {}

@@ -44,7 +44,7 @@ class Use:
     subpath: str = ""  #: the part of a volume that is mounted; empty for all of it
 
 
-class Flaw(str, enum.Enum):
+class Flaw(enum.StrEnum):
     """The reasons why a copy can be suspect."""
 
     SHRUNK = "shrunk"  #: it had lost most of its size. Release 1.2.0 stored this, and it does not count
@@ -70,7 +70,7 @@ class WriterTrouble:
     failed_tasks: list[str] = dataclasses.field(default_factory=list)  #: the IDs that Swarm still lists
 
 
-class WriterState(str, enum.Enum):
+class WriterState(enum.StrEnum):
     """How the services that write to some data were doing when it was copied, from best to worst."""
 
     WELL = "well"

@@ -9,10 +9,8 @@ import collections
 import posixpath
 import typing as t
 
-T = t.TypeVar("T")
 
-
-class PathIndex(t.Generic[T]):
+class PathIndex[T]:
     """Items by their absolute, normalized paths. An item without a path is never found."""
 
     def __init__(self, items: t.Iterable[tuple[str, T]]) -> None:

@@ -410,7 +410,10 @@ class LiveRestore:
         spec = original_spec(service.spec, keep=TASK_COUNT_OVERRIDES)
         carried = with_current_nodes(spec, self._successors)[0]
         # An exclusion of the lost node must not become one of its replacement.
-        pairs = [(old, old if "!=" in old else new) for old, new in zip(constraints_of(spec), constraints_of(carried))]
+        pairs = [
+            (old, old if "!=" in old else new)
+            for old, new in zip(constraints_of(spec), constraints_of(carried), strict=False)
+        ]
         changes = constraint_changes(service.name, pairs)
         self.lines += changes
         constraints = [new for dummy, new in pairs]

@@ -64,7 +64,7 @@ RECIPES = {
 }
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def assemble(*names: str) -> str:
     """One script of the common part and these files, without their comments and empty lines."""
     lines = []

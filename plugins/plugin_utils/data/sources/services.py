@@ -108,7 +108,7 @@ class Service:
         return [replica.slot for replica in self.facts.replicas if replica.node_id == node_id]
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _compiled(pattern: str) -> re.Pattern[str]:
     """Compile and cache a regular expression.
 

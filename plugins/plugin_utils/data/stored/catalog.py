@@ -71,9 +71,6 @@ _SEAL = "seal"
 #: Characters of the ID of a snapshot that every version of restic reports.
 _SHORTEST_ID = 4
 
-T = t.TypeVar("T")
-U = t.TypeVar("U")
-
 
 @dataclasses.dataclass(frozen=True)
 class RepositoryListing:
@@ -408,7 +405,7 @@ def _forget(restic: ResticProgram, snapshots: t.Sequence[str], *, wait: bool) ->
         raise CopyFailed("remove old recovery points", f"{len(left)} snapshots are still listed", remedy)
 
 
-def run_concurrently(first: t.Callable[[], T], second: t.Callable[[], U]) -> tuple[T, U]:
+def run_concurrently[T, U](first: t.Callable[[], T], second: t.Callable[[], U]) -> tuple[T, U]:
     """Call two functions at the same time. A start of restic may spend half a second on its password."""
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
         pending = pool.submit(second)

@@ -158,7 +158,7 @@ def status(catalog: Catalog, cluster_ids: t.Sequence[str], others: t.Sequence[Re
         listed = catalog.listed()
         swarms = {}
         damage = DamageCheck(repository).recorded().describe(repository)
-        for cluster_id, (verified, problem) in zip(cluster_ids, records):
+        for cluster_id, (verified, problem) in zip(cluster_ids, records, strict=True):
             own = [point for point in listed if point.cluster_id == cluster_id]
             everywhere = VerificationRecord(cluster_id, with_passes_in(others, cluster_id, verified.volumes))
             swarms[cluster_id] = dataclasses.replace(

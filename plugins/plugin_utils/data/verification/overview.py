@@ -211,7 +211,7 @@ def _manifests(catalog: Catalog, listed: t.Sequence[ListedPoint], most: int) -> 
     wanted += [point for point in listed if point.size is None or not point.is_complete]
     chosen = list(dict.fromkeys(wanted))[:most]
     with concurrent.futures.ThreadPoolExecutor(_READERS) as pool:
-        return dict(zip(chosen, pool.map(functools.partial(_manifest, catalog), chosen)))
+        return dict(zip(chosen, pool.map(functools.partial(_manifest, catalog), chosen), strict=True))
 
 
 def _manifest(catalog: Catalog, listed: ListedPoint) -> Point | SwarmError:

@@ -173,7 +173,7 @@ class PointVerification:
                 else:
                     results = [TrialResult("untested", (item or outcome).cause or "it was not tried")] * len(tried)
                 refused = [(trial, TrialResult("untested", trial.refusal)) for trial in own.trials if trial.refusal]
-                found += _verdicts(host, self._points[cluster_id], [*zip(tried, results), *refused])
+                found += _verdicts(host, self._points[cluster_id], [*zip(tried, results, strict=False), *refused])
         # A good copy that is mounted beside a suspect one is tried twice. Its first result counts.
         unique: dict[CopyVerdict, CopyVerdict] = {}
         for verdict in found:

@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 import subprocess
+from collections.abc import Iterator
 from types import SimpleNamespace
-from typing import Any, Iterator, Tuple
+from typing import Any
 
 import pytest
 import requests
@@ -19,7 +20,7 @@ from ansible_collections.quorate.swarm.tests.unit.documented import MODULES, mod
 
 #: Those that run on a host. Of the others a module is nothing but the documentation.
 HERE = [name for name in MODULES if hasattr(module_of(name), "main")]
-Case = Tuple[str, str, Any]
+Case = tuple[str, str, Any]
 
 HOSTILE = ("line\nbreak", "nul\0", "bell\a", "\x7f")
 BAD = {

@@ -175,8 +175,9 @@ def test_written_facts_are_those_of_the_finished_file(state_dir: Path, tmp_path:
 
 def test_there_is_no_archive_when_what_is_done_before_it_gets_its_name_fails(state_dir: Path, tmp_path: Path) -> None:
     backups = tmp_path / "backups"
-    with pytest.raises(ConnectionError, match="as it was raised"), writing.create_archive(
-        state_dir=state_dir, destination=backups, facts=FACTS
+    with (
+        pytest.raises(ConnectionError, match="as it was raised"),
+        writing.create_archive(state_dir=state_dir, destination=backups, facts=FACTS),
     ):
         raise ConnectionError("as it was raised")
     assert list(backups.iterdir()) == []

@@ -49,9 +49,10 @@ def test_input_is_streamed(tmp_path):
 
 
 def test_a_program_that_ignores_its_input_fails():
-    with pytest.raises(CopyFailed, match="did not read all"), start_program(
-        ["true"], pipes=["stdin"], **OPTIONS
-    ) as program:
+    with (
+        pytest.raises(CopyFailed, match="did not read all"),
+        start_program(["true"], pipes=["stdin"], **OPTIONS) as program,
+    ):
         program.input.write(bytes(1 << 22))
 
 

@@ -32,8 +32,9 @@ def test_it_ends_with_the_module(tmp_path, start):
     )
     program.chmod(0o755)
     environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"}
-    with subprocess.Popen(
-        [sys.executable, "-c", f"import os; {start}"], env=environment
-    ) as module, pipe.open() as said:
+    with (
+        subprocess.Popen([sys.executable, "-c", f"import os; {start}"], env=environment) as module,
+        pipe.open() as said,
+    ):
         module.send_signal(signal.SIGKILL)
         assert said.read() == ""

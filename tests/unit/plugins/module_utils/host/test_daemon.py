@@ -15,8 +15,9 @@ import socket
 import subprocess
 import threading
 import time
+from collections.abc import Iterator
 from pathlib import Path
-from typing import IO, Iterator, Tuple
+from typing import IO
 
 import pytest
 
@@ -28,8 +29,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state.directory impo
 from ansible_collections.quorate.swarm.plugins.module_utils.wait import wait_for
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
-Answer = Tuple[int, str, str]
-Step = Tuple[str, Answer]
+Answer = tuple[int, str, str]
+Step = tuple[str, Answer]
 OK: Answer = (0, "", "")
 
 

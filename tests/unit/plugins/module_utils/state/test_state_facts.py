@@ -8,8 +8,9 @@ import base64
 import calendar
 import datetime
 import time
+from collections.abc import Mapping
 from pathlib import Path
-from typing import Any, Callable, Mapping
+from typing import Any, Callable
 
 import pytest
 from cryptography import x509

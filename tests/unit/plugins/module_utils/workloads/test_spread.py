@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import itertools
 import random
-from typing import Any, Mapping
+from collections.abc import Mapping
+from typing import Any
 
 import pytest
 

@@ -10,8 +10,9 @@ import copy
 import dataclasses
 import re
 import time
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, Callable, Dict, Sequence
+from typing import Any, Callable
 
 import pytest
 
@@ -35,7 +36,7 @@ from ansible_collections.quorate.swarm.tests.unit.workloads import database, run
 NOW = moment("2026-01-31T00:00:00Z")
 DAY = 86400
 HOSTS = ("m1", "m2", "m3")
-Infos = Dict[str, Any]
+Infos = dict[str, Any]
 
 
 def node(name: str, *, manager: bool = True, **more: Any) -> dict[str, Any]:

@@ -43,8 +43,9 @@ def test_an_interruption_ends_only_the_client(transport, hanging_program):
     pid_file = hanging_program.with_suffix(".pid")
 
     with subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other_child:
-        with pytest.raises(ansible_internals.ConnectionInterrupted), ansible_internals.interrupted_when(
-            pid_file.exists
+        with (
+            pytest.raises(ansible_internals.ConnectionInterrupted),
+            ansible_internals.interrupted_when(pid_file.exists),
         ):
             connection.exec_command(f"exec {hanging_program}", sudoable=False)
         assert other_child.communicate(b"alive")[0] == b"alive"

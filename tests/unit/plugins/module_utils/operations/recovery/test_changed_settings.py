@@ -63,8 +63,9 @@ def test_where_the_block_fails_they_can_still_be_put_back(specs: list[dict[str, 
 
 def test_nothing_is_noted_that_could_not_be_changed(specs: list[dict[str, Any]], api: FakeApi) -> None:
     api.answers["POST /swarm/update"] = [500, {"message": "no"}]
-    with pytest.raises(EngineError, match="change Raft of the swarm's settings"), change_settings_temporarily(
-        Engine(), "Raft", {"SnapshotInterval": 1}
+    with (
+        pytest.raises(EngineError, match="change Raft of the swarm's settings"),
+        change_settings_temporarily(Engine(), "Raft", {"SnapshotInterval": 1}),
     ):
         pytest.fail("they are changed")
     assert specs == [SPEC]

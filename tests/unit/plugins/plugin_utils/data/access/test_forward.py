@@ -104,16 +104,18 @@ def test_the_connection_ends_with_the_task(configuration, monkeypatch, tmp_path,
 
 def test_nothing_runs_if_sshd_refuses_every_port(configuration, monkeypatch):
     monkeypatch.setattr(forward, "_request", lambda *args: REFUSED)
-    with pytest.raises(Refused, match="AllowTcpForwarding"), forward.forward_port(
-        Connection(ssh_args=configuration), 8000
+    with (
+        pytest.raises(Refused, match="AllowTcpForwarding"),
+        forward.forward_port(Connection(ssh_args=configuration), 8000),
     ):
         pytest.fail("the task has run")
 
 
 def test_nothing_runs_if_the_connection_has_ended(configuration):
-    with pytest.raises(
-        AnsibleConnectionFailure, match="could not forward a port: Control socket"
-    ), forward.forward_port(Connection(ssh_args=configuration), 8000):
+    with (
+        pytest.raises(AnsibleConnectionFailure, match="could not forward a port: Control socket"),
+        forward.forward_port(Connection(ssh_args=configuration), 8000),
+    ):
         pytest.fail("the task has run")
 
 

@@ -45,7 +45,6 @@ SLOW_FILES = (
     "data/test_renamed_directories.py",
     "data/test_restic_versions.py",
     "data/verification/test_overview.py",
-    "filter/test_old_filters.py",
     "module_utils/test_damaged_input.py",
     "modules/test_swarm_archive_fetch.py",
     "modules/test_swarm_archive_fetch_cache.py",
@@ -62,6 +61,7 @@ SLOW_FILES = (
     "operations/moving/test_handover.py",
     "operations/moving/test_node_steps.py",
     "raft/test_salvage.py",
+    "unit/test_old_controller.py",
 )
 #: "pytest" without arguments also leaves out these suites, which start Ansible or pytest for each test.
 BY_PATH_ONLY = ("tests/playbooks/test_*.py", "tests/tooling/test_*.py")

@@ -5,7 +5,7 @@
 
 namespace: quorate
 name: swarm
-version: 1.5.0
+version: 2.0.0
 readme: README.md
 authors:
   - the quorate.swarm contributors

@@ -21,7 +21,7 @@ from common import ROOT, Bench, Series, environment_of_ansible, execute, tool
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
+from ansible_collections.quorate.swarm.tests.unit.partial_results import decode_partial
 
 COUNTS = (1, 100, 300)
 #: A run of 300 swarms takes minutes, and varies little.

@@ -3,8 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Without the releases that miss the fix for CVE-2024-11079: a managed host can run commands on the controller there.
-requires_ansible: ">=2.16.14,!=2.17.0,!=2.17.1,!=2.17.2,!=2.17.3,!=2.17.4,!=2.17.5,!=2.17.6,!=2.18.0"
+requires_ansible: ">=2.22.0"
 
 # The modules that take the connection options, which module_defaults sets once with "group/quorate.swarm.swarm".
 action_groups:
@@ -40,8 +39,6 @@ action_groups:
     - swarm_repair
     - swarm_repository_labels
     - swarm_restart_tasks
-    - swarm_restic_archive
-    - swarm_restic_fetch
     - swarm_restore
     - swarm_send_back
     - swarm_storage_info
@@ -129,3 +126,166 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_info
     swarm_worker_identity:
       action_plugin: quorate.swarm.swarm_info
+    # Removed modules
+    swarm_restic_archive:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the module quorate.swarm.swarm_archive_copy instead.
+    swarm_restic_fetch:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the module quorate.swarm.swarm_archive_fetch instead.
+    swarm_unlock_key_escrow:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the module quorate.swarm.swarm_escrow instead.
+  # Removed filters
+  filter:
+    address_traces:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.move_manager instead.
+    archive_copies:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the module quorate.swarm.swarm_backup_info instead.
+    backup_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.backup instead.
+    backup_report:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.backup instead.
+    backup_result:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.backup instead.
+    backup_table:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.backup instead.
+    bootstrap_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.bootstrap instead.
+    copy_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.copy_archive instead.
+    cron_fields:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.schedule instead.
+    drain_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.drain_managers instead.
+    fence_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.restore instead.
+    health_verdict:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.health instead.
+    host_addresses:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the variable hostvars instead.
+    move_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.move_manager instead.
+    name_list:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the filter ansible.builtin.split instead.
+    needs_become:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the variable ansible_become instead.
+    place_command:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the module quorate.swarm.swarm_archive_fetch instead.
+    prometheus_metrics:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the variable swarm_metrics_directory instead.
+    quorum_outlook:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.recover_quorum instead.
+    rebalance_report:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.rebalance instead.
+    recovery_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.recover_quorum instead.
+    rejoin_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.rejoin_manager instead.
+    remedy_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.health instead.
+    remove_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.remove_node instead.
+    report_page:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.report instead.
+    rotation_plan:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.rotate_unlock_key instead.
+    rotation_report:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.rotate_unlock_key instead.
+    rotation_result:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.rotate_unlock_key instead.
+    rotation_step:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.rotate_unlock_key instead.
+    rotation_unproven:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.rotate_unlock_key instead.
+    schedule_command:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.schedule instead.
+    succession:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.rejoin_manager instead.
+    superseded_copies:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the module quorate.swarm.swarm_archive_copy instead.
+    swarm_report:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.bring_nodes_back instead.
+    time_spent:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the callback quorate.swarm.summary instead.
+    verify_report:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.verify_backup instead.
+    verify_result:
+      tombstone:
+        removal_version: 2.0.0
+        warning_text: Use the role quorate.swarm.verify_backup instead.

@@ -35,6 +35,8 @@ PLACE = ROOT / "build/environments"
 SDKS = ("5.0.3", "6.1.3", "7.0.0", "7.1.0")
 #: Every environment but "development" and "demo", and its Python.
 PYTHONS = {"galaxy": PYTHON, **{f"sdk-{sdk}": NODE_PYTHON for sdk in SDKS}}
+#: For PYTHONWARNINGS. With cryptography 51, ansible-core 2.22 begins each run with this warning about its own code.
+QUIET_ANSIBLE = "ignore:DSA is deprecated"
 
 
 class MissingPython(Exception):
@@ -113,7 +115,8 @@ def demo() -> None:
 
 def create(directory: Path) -> None:
     """Make an empty virtual environment with this Python, or exit with the remedy."""
-    command = [sys.executable, "-m", "venv", "--clear", directory]
+    # A link to the interpreter may be in a home directory, which the unprivileged users of the tests cannot read.
+    command = [Path(sys.executable).resolve(), "-m", "venv", "--clear", directory]
     if sysconfig.get_python_version() != PYTHON or subprocess.run(command, check=False).returncode:
         sys.exit(
             f"Cannot create {directory} with {sys.executable}: that needs Python {PYTHON} with its venv module. "

@@ -5,7 +5,7 @@
 
 From roles/NAME/meta/argument_specs.yml, the defaults and typed options of each role, its description for Galaxy, and the table in its README.
 From plugins/module_utils/engine/releases.py, the table in docs/reference/engine_defects.md.
-From plugins/plugin_utils/compat/old_variables.py, the deprecated variables in the argument specs and in docs/reference/deprecated_names.md.
+From plugins/plugin_utils/settings/removed_names.py, the table in docs/reference/removed_names.md.
 
 Usage: .venv/bin/python tools/generate.py [--check]
 
@@ -14,26 +14,28 @@ With --check it changes nothing, and fails when a file is not what it would writ
 
 from __future__ import annotations
 
+import collections
 import json
 import re
 import sys
+import types
 from pathlib import Path
 from typing import Any
 
 import yaml
-from generate_old_names import old_names, old_names_table, with_old_names, without_old_names
 from generate_options import options_source
 
 ROOT = Path(__file__).parent.parent
 WRITTEN = "--- # written from meta/argument_specs.yml by make generate\n"
 HEAD = "| variable | default | meaning |\n| --- | --- | --- |\n"
+REMOVED_HEAD = "| variables | replacement |\n| --- | --- |\n"
 DEFECTS_HEAD = (
     "| name | severity | engines | what happens, and what to do | source |\n| --- | --- | --- | --- | --- |\n"
 )
 #: Markup of Ansible's documentation: O(name=value), V(value), M(name), RV(name) and the like.
 MARKUP = re.compile(r"\b(?:O|V|C|M|P|RV|E)\((?:[\w.]+#\w+:)?(?:main:)?((?:[^()]|\([^()]*\))*?)(?:#\w+)?\)")
 #: These are read without Settings.get(), so a default would hide the value in the defaults of the user's own role.
-UNDEFINED = ("maintain_handlers", "unlock_key_escrow_file", "unlock_key_escrow_tasks", "unlock_key_escrow_vault_id")
+UNDEFINED = ("maintain_handlers",)
 
 
 def metadata(description: str) -> str:
@@ -64,8 +66,7 @@ def value_of(option: dict[str, Any]) -> str:
 def table(options: dict[str, dict[str, Any]]) -> str:
     """The table of the README: each variable with its default and its summary. ansible-doc has the details."""
     rows = ""
-    deprecated_last = sorted(options.items(), key=lambda item: summary(item[1]).startswith("Deprecated."))
-    for name, option in deprecated_last:
+    for name, option in options.items():
         shown = "required" if option.get("required") else f"`{value_of(option)}`" if "default" in option else ""
         rows += f"| `{name}` | {shown} | {summary(option)} |\n"
     return HEAD + rows
@@ -76,7 +77,7 @@ def summary(option: dict[str, Any]) -> str:
     description = option["description"]
     text = description if isinstance(description, str) else description[0]
     text = MARKUP.sub(r"`\1`", " ".join(text.split())).replace("|", "\\|")
-    sentence = re.split(r"(?<=\.)(?<!^Deprecated\.) ", text)[0]
+    sentence = re.split(r"(?<=\.) ", text)[0]
     choices = [f"`{choice}`" for choice in option.get("choices", ())]
     if all(choice in sentence for choice in choices):
         return sentence
@@ -85,8 +86,7 @@ def summary(option: dict[str, Any]) -> str:
 
 def defects() -> str:
     """The table of the known defects of the engine."""
-    sys.path.insert(0, str(ROOT))
-    from plugins.module_utils.engine.releases import DEFECTS
+    from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import DEFECTS
 
     rows = ""
     for defect in DEFECTS:
@@ -97,6 +97,24 @@ def defects() -> str:
         text = f"{defect.consequence[0].upper()}{defect.consequence[1:]}. {defect.remedy}."
         rows += f"| `{defect.id}` | {defect.severity} | {versions} | {text} | [{defect.seen}]({defect.source}) |\n"
     return DEFECTS_HEAD + rows
+
+
+def removed_variables() -> str:
+    """The table of the removed variables, with one row for each replacement."""
+    from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import REMOVED
+
+    by_replacement = collections.defaultdict(list)
+    for name, removed in sorted(REMOVED.items()):
+        by_replacement[f"`{removed.new}` {removed.how}".rstrip()].append(f"`{name}`")
+    rows = [f"| {', '.join(names)} | {replacement} |\n" for replacement, names in sorted(by_replacement.items())]
+    return REMOVED_HEAD + "".join(rows)
+
+
+def make_importable() -> None:
+    """Let Python import the working tree as the collection, although it is not installed."""
+    for name in ("ansible_collections", "ansible_collections.quorate", "ansible_collections.quorate.swarm"):
+        sys.modules[name] = types.ModuleType(name)
+        sys.modules[name].__path__ = [str(ROOT)]
 
 
 def with_table(path: Path, rows: str) -> str:
@@ -111,12 +129,9 @@ def with_table(path: Path, rows: str) -> str:
 def main() -> int:
     """Write the files, or name those that are not up to date."""
     check, files = sys.argv[1:] == ["--check"], {}
-    renamed = old_names(ROOT)
+    make_importable()
     for role in sorted(path.parents[1] for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")):
-        path = role / "meta/argument_specs.yml"
-        by_hand = without_old_names(path.read_text())
-        files[path] = with_old_names(by_hand, [row for row in renamed if row.role == role.name])
-        specs = yaml.safe_load(by_hand)["argument_specs"]
+        specs = yaml.safe_load((role / "meta/argument_specs.yml").read_text())["argument_specs"]
         options = {name: option for entry_point in specs.values() for name, option in entry_point["options"].items()}
         files[role / "meta/main.yml"] = metadata(specs.get("main", next(iter(specs.values())))["short_description"])
         if role.name != "swarm":  # its defaults would apply only to those steps of a run that include it
@@ -124,12 +139,11 @@ def main() -> int:
         files[role / "README.md"] = with_table(role / "README.md", table(options))
         if role.name == "swarm" or any((ROOT / "plugins/plugin_utils/plans").glob(f"{role.name}*")):
             read = options if role.name == "swarm" else specs["main"]["options"]
-            current = {name: option for name, option in read.items() if all(name != row.name for row in renamed)}
-            files[ROOT / f"plugins/plugin_utils/planning/options/{role.name}.py"] = options_source(role.name, current)
+            files[ROOT / f"plugins/plugin_utils/planning/options/{role.name}.py"] = options_source(role.name, read)
     page = ROOT / "docs/reference/engine_defects.md"
     files[page] = with_table(page, defects())
-    page = ROOT / "docs/reference/deprecated_names.md"
-    files[page] = with_table(page, old_names_table(renamed))
+    page = ROOT / "docs/reference/removed_names.md"
+    files[page] = with_table(page, removed_variables())
     stale = [path for path, text in files.items() if not path.exists() or path.read_text() != text]
     for path in stale if not check else ():
         path.parent.mkdir(exist_ok=True)

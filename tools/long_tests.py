@@ -30,7 +30,7 @@ SHARDS = {
     "lab": "lab long_tests faults soak* dnf docker_sdk secrets engine prepare* bad_input typed_input",
     "backup": "backup* fleet retention_series realistic_backup",
     "copies": "data_copies stateless_swarm offsite*",
-    "integration": "core_journeys readme quick_start single_server schedule* awx_* existing_repo released_repo wrapper_role module_examples",
+    "integration": "core_journeys readme quick_start single_server schedule* awx_* existing_repo wrapper_role module_examples",
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause needed_files host_paths data_repository data_streams",
     "data-restore": "restore_data* restore_files data_kinds data_layouts data_location data_placement data_registry released_data",
     "images": "image_architectures image_logins",
@@ -45,10 +45,9 @@ SHARDS = {
     "repair": "repair* drill*",
     "history": "history time_machine point_in_time bring_back replay recreate_conflicts realistic_bring_back realistic_replay",
     "keys": "escrow* key_masking restore_mid_rotation rotate_unlock_key renew_trust unlock realistic_health_and_keys",
-    "nodes": "bootstrap member_and_node rejoin_manager node_stays_down realistic_members released_commands",
+    "nodes": "bootstrap member_and_node rejoin_manager node_stays_down realistic_members",
     "maintenance": "maintain* rebalance realistic_maintain",
     "health": "health* overlay realistic_check realistic_read_only",
-    "upgrade": "upgrade_*",
     "applications": "applications temporary_changes send_back pasted_remedies same_containers",
 }
 #: What can change the result of any test. A test file itself counts only for its own tests.

@@ -39,7 +39,6 @@ jobs:
           - nodes
           - maintenance
           - health
-          - upgrade
           - applications
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -47,7 +46,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 0 # the upgrade tests read the previous release
+          fetch-depth: 0 # some tests read an earlier release
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version-file: .python-version

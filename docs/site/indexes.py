@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A Sphinx extension that completes the index pages. Public names come before internal and deprecated ones."""
+"""A Sphinx extension that completes the index pages. Public names come before internal ones."""
 
 from __future__ import annotations
 
@@ -18,7 +18,6 @@ SECTIONS = {
     "Modules": "For your own tasks.",
     "Other plugins": "",
     "Internal": "Steps of the roles, not meant for your playbooks.",
-    "Deprecated": "These :doc:`keep working </docs/reference/deprecated_names>`, and print a warning.",
 }
 
 
@@ -35,21 +34,13 @@ class Entry(NamedTuple):
 
     @property
     def section(self) -> str:
-        for mark in ("Internal", "Deprecated"):
-            if self.summary.startswith(mark):
-                return mark
+        if self.summary.startswith("Internal"):
+            return "Internal"
         return {"role": "Roles", "module": "Modules"}.get(self.kind, "Other plugins")
 
 
 def read_entries(reference: Path) -> list[Entry]:
-    entries = []
-    for fields in ENTRY.findall((reference / "index.rst").read_text()):
-        entry = Entry(*fields)
-        if not entry.summary:  # a role without the entry point main
-            summaries = re.findall(r"(?m)^Entry point .* -- (.*)", (reference / f"{entry.page}.rst").read_text())
-            entry = entry._replace(summary=summaries[0])
-        entries.append(entry)
-    return entries
+    return [Entry(*fields) for fields in ENTRY.findall((reference / "index.rst").read_text())]
 
 
 def reference_index(entries: list[Entry]) -> str:
@@ -69,18 +60,13 @@ def toctree(option: str, pages: Iterable[str]) -> str:
     return "\n".join(["", "```{toctree}", option, "", *pages, "```", ""])
 
 
-def role_list(entries: list[Entry], section: str) -> str:
-    names = [entry.name for entry in entries if entry.kind == "role" and entry.section == section]
-    return toctree(":maxdepth: 1", (f"{name} <{name}/README>" for name in names))
-
-
 def complete_index(app: Any, page: str, source: list[str]) -> None:
     reference = Path(app.srcdir, "reference")
     if page == "reference/index":
         source[0] = reference_index(read_entries(reference))
     elif page == "roles/index":
-        entries = read_entries(reference)
-        source[0] += f"{role_list(entries, 'Roles')}\n## Deprecated\n{role_list(entries, 'Deprecated')}"
+        names = [entry.name for entry in read_entries(reference) if entry.section == "Roles"]
+        source[0] += toctree(":maxdepth: 1", (f"{name} <{name}/README>" for name in names))
 
 
 def setup(app: Any) -> None:

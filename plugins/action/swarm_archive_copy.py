@@ -26,7 +26,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.garbage_collection import pause_garbage_collection
@@ -35,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_di
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import volatile_refusal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
 class ActionModule(ActionBase):
@@ -43,7 +43,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         disable_become_on_controller(self, task_vars)
-        settings = CompatSettings.of(self, task_vars)
+        settings = Settings.of(self, task_vars)
         options = module_options("archive_copy", self._task.args, settings)
         archive = options.pop("archive")
         identity = options.pop("age_identity", "")
@@ -77,7 +77,7 @@ class ActionModule(ActionBase):
             )
             with pause_garbage_collection():
                 answer: Json = run_guarded(self._task, settings, execute) if kept else execute()
-            answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
+            answer.pop("invocation", None)  # it has the passwords
             result.update(answer)
         if kept or result.get("failed"):
             return result

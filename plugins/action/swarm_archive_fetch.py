@@ -32,7 +32,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
     entry_at,
     source_options,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
@@ -42,6 +41,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_di
     create_temporary_directory,
     is_temporary,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
 class ActionModule(ActionBase):
@@ -78,7 +78,7 @@ class ActionModule(ActionBase):
             options["folder"] = create_temporary_directory() if here == "localhost" else self._make_tmp_path()
         with pause_garbage_collection():
             answer: Json = self._execute_module(module_args=options, task_vars=task_vars)
-        answer.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
+        answer.pop("invocation", None)  # it has the passwords
         has_searched = options.get("directory") or (is_path(archive) and is_latest(os.path.basename(archive)))
         if has_searched and answer.get("error") == CopyFailed.kind:
             answer["msg"] = f"{answer['msg']} {_location_hint(here, to)}"
@@ -111,7 +111,7 @@ class ActionModule(ActionBase):
 
     def _with_place(self, options: Json, archive: str, task_vars: t.Any) -> Json:
         """Add where the archives are: in an entry of swarm_copies, or else in swarm_archive_restic or swarm_backup_directory."""
-        settings = CompatSettings.of(self, task_vars)
+        settings = Settings.of(self, task_vars)
         options = dict(options)
         if "place" in options:
             entry = entry_at(settings.get("swarm_copies"), options.pop("place"))

@@ -15,17 +15,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
     source_options,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
-class ActionModule(CompatModuleAction, FirstContactAction):
+class ActionModule(FirstContactAction):
     """Resolves the entry of swarm_copies on the controller, so that no task argument contains its secrets."""
 
     _supports_async = False
 
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
-        settings = self._settings(task_vars)
+        settings = Settings.of(self, task_vars)
         if "place" in options:
             entry = entry_at(settings.get("swarm_copies"), options["place"])
             options = {**options, **source_options(entry)}
@@ -38,5 +38,5 @@ class ActionModule(CompatModuleAction, FirstContactAction):
             }
         self._require_answer(task_vars)
         result = super()._execute(options, task_vars)
-        result.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
+        result.pop("invocation", None)  # it has the passwords
         return result

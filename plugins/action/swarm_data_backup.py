@@ -9,11 +9,11 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible.module_utils.secrets import register_secret
+
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import route_trial, tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.forward import keep_alive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
@@ -28,16 +28,17 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.lost_copies import with_proven_losses
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
-class ActionModule(CompatModuleAction, FirstContactAction):
+class ActionModule(FirstContactAction):
     """Gives the module access to the volumes of swarm_data_repository or a copy, unless the task names a repository."""
 
     _supports_async = False
 
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
         if self._module == "data_extract" and self._task.delegate_to == "localhost":
-            require_persistent(self._settings(task_vars), options.get("directory", ""))
+            require_persistent(Settings.of(self, task_vars), options.get("directory", ""))
         elif self._module == "data_extract":
             self._require_answer(task_vars)
         if self._needs_no_repository(options):
@@ -47,7 +48,7 @@ class ActionModule(CompatModuleAction, FirstContactAction):
                 result = self._transfer(options, task_vars)
         else:
             choose = main_repository if self._module == "data_backup" else repository_in_use
-            repository = choose(self._settings(task_vars))
+            repository = choose(Settings.of(self, task_vars))
             if self._module == "route_info":
                 repository = route_trial.repository_to_try(repository)
             register_secret(repository.node_password)
@@ -57,7 +58,7 @@ class ActionModule(CompatModuleAction, FirstContactAction):
                 route_trial.require_new(repository)
             if self._module == "data_verify" and not self._task.check_mode:
                 result = with_proven_losses(repository, options, result)
-        result.pop("invocation", None)  # since ansible-core 2.22 it has the passwords
+        result.pop("invocation", None)  # it has the passwords
         return result
 
     def _needs_no_repository(self, options: Json) -> bool:

@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.address import LOOPB
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import ModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import forward
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 
@@ -26,7 +26,7 @@ _PROMPT = 120
 _SLOW = 7200
 
 
-class ActionModule(CompatModuleAction):
+class ActionModule(ModuleAction):
     """Runs the module with a time limit.
 
     Services are stopped during most steps, so a host that has lost its power must not block the run.

@@ -12,8 +12,8 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import (
+    Attendance,
     check_groups,
     check_ignored_errors,
     check_keywords,
@@ -23,6 +23,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_valu
     host_variables_of_play,
     wrapper_options,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import (
+    refuse_removed,
+    removed_names_of_hosts,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import ENTRY, Settings, is_unanswered
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.unread_variables import (
@@ -30,22 +34,27 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.unread_vari
     project_directories,
 )
 
+ARGUMENTS: Json = {"check": {"type": "str", "choices": ["host", "removed_variables"], "default": "host"}}
+
 
 class ActionModule(ActionBase):
-    """Runs for each host, without a connection."""
+    """Runs without a connection."""
 
     _requires_connection = False
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
-        self.validate_argument_spec(argument_spec={})
-        settings = CompatSettings.of(self, task_vars)
+        dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        settings = Settings.of(self, task_vars)
         is_nested = any(name.startswith("quorate.swarm.") for name in task_vars.get("ansible_parent_role_names", ()))
         try:
             if not settings.roles:
                 raise Refused("check the role", "this task is not part of a role of quorate.swarm", "Remove the task")
+            if args["check"] == "removed_variables":
+                _refuse_removed_variables(settings)
+                return {**result, "changed": False}
             entry = task_vars.get(ENTRY, {}) if is_nested else self._enter(settings)
-            entered = CompatSettings.of(self, {**task_vars, ENTRY: entry})
+            entered = Settings.of(self, {**task_vars, ENTRY: entry})
             _validate(entered)
             if not is_nested and ansible_internals.inherits_ignore_errors(self):
                 check_ignored_errors(entered)
@@ -70,6 +79,13 @@ class ActionModule(ActionBase):
             "dropped": [host for host in variables["ansible_play_hosts_all"] if host not in active],
             "settings": {**wrapper_options(task, settings), **host_variables_of_play(settings)},
         }
+
+
+def _refuse_removed_variables(settings: Settings) -> None:
+    """Raise one Refused with the removed variables of all hosts that have entered the role."""
+    skipped = set(Attendance.of(settings).skipped)
+    hosts = [host for host in settings.variables["ansible_play_hosts"] if host not in skipped]
+    refuse_removed(removed_names_of_hosts(settings, hosts), f"run the role {settings.roles[0]}")
 
 
 def _validate(settings: Settings) -> None:

@@ -8,18 +8,16 @@ from __future__ import annotations
 import typing as t
 
 from ansible.errors import AnsibleActionFail
+from ansible.module_utils.secrets import register_secret
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import parse_unlock_keys
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.escrow_choice import escrow_of_task
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow, escrow_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import merge_entries
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
@@ -39,7 +37,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        settings = CompatSettings.of(self, task_vars)
+        settings = Settings.of(self, task_vars)
         return {**result, **run_guarded(self._task, settings, lambda: self._use_escrow(settings))}
 
     def _use_escrow(self, settings: Settings) -> dict[str, t.Any]:
@@ -50,7 +48,7 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail("keys belong to a swarm: set cluster_id, as swarm_info returns it")
         try:
             args["keys"] = parse_unlock_keys(self._task.args.get("keys") or [])  # as typed: Ansible has split at commas
-            escrow = escrow_of_task(self, settings)
+            escrow = escrow_of(self, settings)
             changed = self._change(escrow, args)
             entries = escrow.entries(args["cluster_id"] or "") if escrow else None
         except SwarmError as error:

@@ -12,7 +12,6 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor, Signal
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import (
     OPERATIONS,
@@ -26,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_u
     host_variables,
     urls_of,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 ARGUMENTS: Json = {"operation": {"type": "str", "required": True, "choices": list(OPERATIONS)}}
 _LINES = {
@@ -47,7 +47,7 @@ class ActionModule(ActionBase):
         if self._task.check_mode:
             return result
         operation = args["operation"]
-        settings = CompatSettings.of(self, task_vars)
+        settings = Settings.of(self, task_vars)
         found = urls_of(settings)
         variables = host_variables(settings)
         reason = failure_reason(operation, variables, task_vars["ansible_play_hosts"])

@@ -12,10 +12,10 @@ import time
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.module_action import CompatModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import ModuleAction
 
 
-class ActionModule(CompatModuleAction):
+class ActionModule(ModuleAction):
     """Runs a module of this collection."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:

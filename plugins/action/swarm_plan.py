@@ -11,15 +11,13 @@ import time
 import typing as t
 
 from ansible import context
-from ansible.errors import AnsibleActionFail, AnsibleError
+from ansible.errors import AnsibleActionFail, AnsibleError, AnsibleTemplatePluginError
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import missing_confirmation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat import delegation, planners
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.confirming_command import (
     repeated_command,
 )
@@ -36,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display 
     present,
     printable,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import delegation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import (
     NO_ANSWER,
     MissingInput,
@@ -47,7 +46,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_settings import for_subject, read_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import Attendance
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import LookupFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options, flow, is_plain
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import BORROWED, Settings
@@ -63,16 +61,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling im
 ARGUMENTS: Json = {
     "operation": {"type": "str", "required": True},
     "phase": {"type": "str", "default": "plan"},
-    "seen": {"type": "list", "elements": "str", "default": []},
 }
 #: Set by a role that includes another for some of its swarms only.
 ONLY_HOSTS = "__swarm_only_hosts"
 #: The operations that give hosts their addresses and labels, and so cannot do without one of HOST_VARIABLES.
 _CONFIGURING_HOSTS = frozenset(
-    "bootstrap bring_nodes_back membership move_manager recover_quorum rejoin_manager repair restore".split()
+    "bootstrap bring_nodes_back move_manager recover_quorum rejoin_manager repair restore".split()
 )
 PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.plans"
-COMPAT = "ansible_collections.quorate.swarm.plugins.plugin_utils.compat"
 
 
 class ActionModule(ActionBase):
@@ -90,14 +86,11 @@ class ActionModule(ActionBase):
                 "Add 'strategy: linear' to this play."
             )
         phase = find_phase(operation, args["phase"])
-        settings = CompatSettings.of(self, task_vars)
+        settings = Settings.of(self, task_vars)
         try:
             check_extra_vars(settings)
-        except LookupFailed as error:
+        except AnsibleTemplatePluginError as error:
             return self._print(Digest(), {**result, "failed": True, "msg": str(error)}, task_vars)
-        settings.warn_of_old_names()
-        if args["seen"]:
-            settings.warn("The option seen of swarm_plan is deprecated. Each phase declares the results that it reads.")
         commands = PrintedCommands(self, task_vars)
         names = Digest()
         attendance = Attendance.of(settings) if phase.scope is Scope.PLAY else Attendance()
@@ -157,22 +150,16 @@ class ActionModule(ActionBase):
         # A host that has dropped out may still have the results of an earlier role.
         of_hosts = {host: {} if host in attendance.dropped else variables[host] for host in hosts}
         play_settings = read_settings(operation, phase, settings, {host: variables[host] for host in hosts})
-        if args["seen"]:  # it replaces the declaration, and what it leaves out reads as skipped
-            names = args["seen"]
-            ignored = None
-        else:
-            names = phase.inputs
-            ignored = {short_name(operation, name) for name in phase.ignored}
-            if missing := [name for name in phase.required if not _is_set_on_any_host(name, of_hosts)]:
-                raise MissingInput(f"run the phase {args['phase']} of {operation}", missing)
+        if missing := [name for name in phase.required if not _is_set_on_any_host(name, of_hosts)]:
+            raise MissingInput(f"run the phase {args['phase']} of {operation}", missing)
         play = Play(
             hosts=[*hosts, *delegates],
             delegates=delegates,
             dropped=[host for host in attendance.without_steps(operation) if host not in delegates],
             groups=task_vars["groups"],
             options={},
-            task_results=_results(operation, names, of_hosts, delegates),
-            ignored=ignored,
+            task_results=_results(operation, phase.inputs, of_hosts, delegates),
+            ignored={short_name(operation, name) for name in phase.ignored},
             variables={host: self._of_inventory(operation, host, known, settings) for host, known in variables.items()},
             check=bool(self._task.check_mode),
             now=time.time(),
@@ -249,8 +236,7 @@ def _confirmation(operation: str, pinned: Json, commands: PrintedCommands) -> Ne
 
 def find_phase(operation: str, name: str) -> PlannerPhase:
     """Import the planner of an operation, and return one of its phases."""
-    deprecated = planners.MODULES.get((operation, name))
-    module = importlib.import_module(f"{COMPAT}.{deprecated}" if deprecated else f"{PLANS}.{operation}")
+    module = importlib.import_module(f"{PLANS}.{operation}")
     phases: dict[str, PlannerPhase] = module.PLANNER.phases
     if name not in phases:
         raise AnsibleActionFail(f"Could not plan {operation}: it has no phase {name}. Use one of {', '.join(phases)}.")

@@ -10,9 +10,8 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import inspect
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 ARGUMENTS: Json = {
     "role": {"type": "str", "default": ""},
@@ -29,7 +28,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
-        settings = CompatSettings.of(self, task_vars, role=args["role"])
-        findings = inspect(settings, args["compared"], args["login"], ansible_internals.vault_secrets(self))
+        settings = Settings.of(self, task_vars, role=args["role"])
+        findings = inspect(self, settings, args["compared"], args["login"])
         self._display.display(findings.as_line(), screen_only=True)
         return result

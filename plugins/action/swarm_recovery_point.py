@@ -20,7 +20,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.severity import severities_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     all_other_repositories,
     main_repository,
@@ -79,7 +78,7 @@ class ActionModule(ActionBase):
         dummy, args = self.validate_argument_spec(
             ARGUMENTS, required_if=[("step", step, ["manifest"]) for step in ("store", "copy")]
         )
-        settings = CompatSettings.of(self, task_vars)
+        settings = Settings.of(self, task_vars)
         return {**result, **run_guarded(self._task, settings, lambda: self._result_of(args, settings))}
 
     def _result_of(self, args: Json, settings: Settings) -> Json:

@@ -12,7 +12,6 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     COPIES,
     USE_COPY,
@@ -43,7 +42,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(ARGUMENTS)
-        settings = CompatSettings.of(self, task_vars)
+        settings = Settings.of(self, task_vars)
         cluster_id = settings.get("swarm_archive_cluster_id") or ""
         try:
             if args["with_copies"] and not settings.get(USE_COPY):

@@ -12,7 +12,6 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
@@ -22,6 +21,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight
     has_data_repository,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial, found_data_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import refuse_removed, removed_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.unread_variables import project_directories
 
 
@@ -33,7 +34,8 @@ class ActionModule(ActionBase):
         is_local = self._connection.transport.rpartition(".")[2] == "local"
         try:
             trial = decode(ScheduleTrial, self._task.args)
-            settings = CompatSettings.of(self, task_vars, role=trial.role)
+            settings = Settings.of(self, task_vars, role=trial.role)
+            refuse_removed(removed_names(settings).intersection(settings.extra_vars), f"schedule {trial.playbook}")
             given = given_settings(settings, trial.role)
             directories = project_directories() if is_local else []
             options = {**self._task.args, "preflight": trial.preflight_arguments(given, directories)}
@@ -49,7 +51,7 @@ class ActionModule(ActionBase):
         except SwarmError as error:
             if options_to_add := error.details.get("arguments"):  # in a result, its quotes would be escaped
                 self._display.display(printable(f"  To run Ansible as you do now, add: {options_to_add}"))
-            return {**result, **ansible_internals.untrusted(failure(error))}
+            return {**result, **failure(error)}
         for line in lines:
             self._display.display(printable(f"  {task_vars['inventory_hostname']}: {line}"))
-        return {**result, "changed": False, "lines": ansible_internals.untrusted(lines)}
+        return {**result, "changed": False, "lines": lines}

@@ -89,7 +89,7 @@ class _Result(t.NamedTuple):
 
     @classmethod
     def of(cls, result: t.Any) -> _Result:
-        return cls(*ansible_internals.result_parts(result))
+        return cls(result.host.get_name(), result.task, result.result)
 
     @property
     def target(self) -> str:
@@ -264,11 +264,7 @@ class CallbackModule(CallbackBase):
             self._progress.print_result()
 
     def _print_warnings(self, answer: _Result) -> None:
-        # Since ansible-core 2.19 a warning is an object.
-        warnings = [
-            str(reported.event.msg if hasattr(reported, "event") else reported)
-            for reported in answer.values.get("warnings") or ()
-        ]
+        warnings = answer.values.get("warnings") or ()
         if any(printable(warning) != warning or _DISCOVERY.search(warning) for warning in warnings):
             del answer.values["warnings"]
             for warning in warnings:

@@ -58,5 +58,5 @@ attributes:
       - quorate.swarm.swarm
 requirements:
   - Docker SDK for Python 5.0.3 or newer (the package C(python3-docker), or C(docker) from the Python package index)
-  - Python 3.8 or newer on the managed node
+  - Python 3.9 or newer on the managed node
 """

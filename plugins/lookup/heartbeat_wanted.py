@@ -35,8 +35,8 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import is_wanted
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
 class LookupModule(LookupBase):
@@ -46,4 +46,4 @@ class LookupModule(LookupBase):
     """
 
     def run(self, terms: list[str], variables: t.Any = None, **options: t.Any) -> list[bool]:
-        return [is_wanted(CompatSettings.of(self, variables))]
+        return [is_wanted(Settings.of(self, variables))]

@@ -52,11 +52,11 @@ _raw:
 import typing as t
 
 from ansible import context
+from ansible.errors import AnsibleTemplatePluginError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import LookupFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.play_hosts import HostChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import check_extra_vars
 
 #: Options of ansible-playbook that run nothing, and are often used without an inventory.
@@ -71,14 +71,14 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[str], variables: t.Any = None, **options: t.Any) -> list[str]:
         self.set_options(direct=options)
-        settings = CompatSettings.of(self, variables, role=terms[0])
+        settings = Settings.of(self, variables, role=terms[0])
         try:
             check_extra_vars(settings)
             choice = HostChoice(settings, self._loader)
             if self.get_option("named_by"):
                 return [choice.named_by(self.get_option("named_by"), self.get_option("default"))]
             return [choice.members(workers=self.get_option("workers"))]
-        except LookupFailed:
+        except AnsibleTemplatePluginError:
             if any(context.CLIARGS.get(option) for option in _INSPECTIONS):
                 return ["!all"]
             raise

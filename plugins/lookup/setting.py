@@ -12,7 +12,6 @@ version_added: 1.0.0
 short_description: Read a setting as the roles do
 description:
   - Returns the value of a variable, or its documented default. Lists and paths on the controller are parsed.
-  - Inside a role of this collection, the deprecated names of that role's variables apply too.
 options:
   _terms:
     description: Names of variables.
@@ -41,12 +40,12 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
 class LookupModule(LookupBase):
     """Gives role YAML the same values that planners and modules get."""
 
     def run(self, terms: list[str], variables: t.Any = None, **options: t.Any) -> list[t.Any]:
-        settings = CompatSettings.of(self, variables)
+        settings = Settings.of(self, variables)
         return [settings.get(name, options.get("default")) for name in terms]

@@ -12,18 +12,6 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule, env_fallback
 from ansible.module_utils.errors import AnsibleFallbackNotFound
 
-try:
-    from ansible.module_utils.secrets import register_secret as _mask
-except ImportError:  # before ansible-core 2.22
-
-    def _mask(value: str) -> str:
-        return value
-
-
-def register_secret(value: str) -> None:
-    """Let Ansible mask a secret in all that it prints, where it can."""
-    _mask(value)
-
 
 def in_cert_path(name: str) -> str:
     """A file in the folder of the docker command's certificates, as a fallback for an option."""

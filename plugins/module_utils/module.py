@@ -9,9 +9,11 @@ import functools
 import os
 import typing as t
 
+from ansible.module_utils.secrets import register_secret
+
 from . import quick_start
 from .ansible_internals import ParsingModule
-from .argspec import checked_arguments, register_secret
+from .argspec import checked_arguments
 from .encoding import encode
 from .engine.activation_guard import ActivationGuard
 from .engine.client import Engine
@@ -131,17 +133,9 @@ def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: 
     if "client_cert" in arguments:
         rules["required_together"] = [["client_cert", "client_key"]]
     module = ParsingModule(argument_spec=arguments, supports_check_mode=True, **rules)
-
-    def hide(secret: str) -> None:
-        """Mask a secret in all output. Secrets in the options are masked already.
-
-        Before ansible-core 2.22 the secret is taken out of the result. Since then it stays there, for later tasks, and
-        the controller masks it in all that it prints.
-        """
-        module.no_log_values.add(secret)
-        register_secret(secret)
-
-    host = Host(checked_arguments(module), module.run_command, check=module.check_mode, hide=hide, warn=module.warn)
+    host = Host(
+        checked_arguments(module), module.run_command, check=module.check_mode, hide=register_secret, warn=module.warn
+    )
     host.module = module
     end = module.exit_json
     failure_fields = {}

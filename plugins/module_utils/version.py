@@ -5,4 +5,4 @@
 
 from __future__ import annotations
 
-COLLECTION_VERSION = "1.5.0"
+COLLECTION_VERSION = "2.0.0"

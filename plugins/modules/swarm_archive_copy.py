@@ -18,7 +18,7 @@ description:
     necessary.
 extends_documentation_fragment:
   - quorate.swarm.place
-  - quorate.swarm.restic.repository
+  - quorate.swarm.restic
   - quorate.swarm.place.storing
   - quorate.swarm.attributes
 attributes:

@@ -15,7 +15,7 @@ description:
   - Without O(archive), lists the available archives.
 extends_documentation_fragment:
   - quorate.swarm.place
-  - quorate.swarm.restic.repository
+  - quorate.swarm.restic
   - quorate.swarm.attributes
 options:
   archive:

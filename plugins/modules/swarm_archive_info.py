@@ -14,7 +14,7 @@ description:
   - Lists archives with their time and size, by default those in C(swarm_backup_directory). The host needs no Docker.
 extends_documentation_fragment:
   - quorate.swarm.place
-  - quorate.swarm.restic.repository
+  - quorate.swarm.restic
   - quorate.swarm.attributes
 options:
   place:

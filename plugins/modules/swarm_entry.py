@@ -21,6 +21,15 @@ attributes:
   platform:
     details:
       - It runs on the controller, whatever the hosts of the play are.
+options:
+  check:
+    description:
+      - V(host) checks the keywords and options of the task's host.
+      - V(removed_variables) refuses the removed variables of all hosts that have passed that check. It needs C(run_once).
+    type: str
+    choices: [host, removed_variables]
+    default: host
+    version_added: 2.0.0
 """
 
 EXAMPLES = r"""
@@ -30,9 +39,9 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-role: {description: The outermost role of this collection that is running., returned: success, type: str}
-run: {description: Identifies this call of the role., returned: success, type: str}
-host: {description: The host that ran the task., returned: success, type: str}
-dropped: {description: The hosts that had left the play., returned: success, type: list, elements: str}
-settings: {description: The values of a wrapper role or the play that later steps would not see., returned: success, type: dict}
+role: {description: The outermost role of this collection that is running., returned: with O(check=host), type: str}
+run: {description: Identifies this call of the role., returned: with O(check=host), type: str}
+host: {description: The host that ran the task., returned: with O(check=host), type: str}
+dropped: {description: The hosts that had left the play., returned: with O(check=host), type: list, elements: str}
+settings: {description: The values of a wrapper role or the play that later steps would not see., returned: with O(check=host), type: dict}
 """

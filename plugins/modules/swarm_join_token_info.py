@@ -42,7 +42,9 @@ error_details: {description: Facts about the error., returned: failure, type: di
 
 import typing as t
 
-from ..module_utils.argspec import DOCKER, register_secret
+from ansible.module_utils.secrets import register_secret
+
+from ..module_utils.argspec import DOCKER
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
 from ..module_utils.results.join_token import JoinTokenResult

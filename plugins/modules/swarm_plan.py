@@ -32,13 +32,6 @@ options:
     description: The planning phase to run.
     type: str
     default: plan
-  seen:
-    description:
-      - Deprecated. Each phase declares the registered results that it reads, and fails if a required one is missing.
-      - Names of registered results that the phase reads instead, from all hosts. Any other result counts as skipped.
-    type: list
-    elements: str
-    default: []
 """
 
 EXAMPLES = r"""
@@ -65,11 +58,6 @@ steps:
   description: What each host does next, by its name in the inventory.
   returned: when a decision was made
   type: dict
-already_printed:
-  description: The numbers, from 0, of the lines of the error message that were also printed as part of the report.
-  returned: when the task fails and there are such lines
-  type: list
-  elements: int
 borrowed_settings:
   description: The settings that the later tasks of a host take from other hosts. Its structure may change in any release.
   returned: when the hosts of the play have different settings

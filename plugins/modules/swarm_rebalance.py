@@ -42,10 +42,6 @@ options:
     type: list
     elements: str
     default: []
-  all:
-    description: Deprecated. Use V(*) in O(services) instead. Rebalances all services.
-    type: bool
-    default: false
   method:
     description:
       - V(force_update) restarts all tasks, like C(docker service update --force). The service's update configuration sets the
@@ -153,16 +149,12 @@ from ..module_utils.results.rebalance import BalanceDiff, RebalanceResult
 ARGUMENTS: dict[str, t.Any] = {
     "services": {"type": "list", "elements": "str", "default": []},
     "labels": {"type": "list", "elements": "str", "default": []},
-    "all": {"type": "bool", "default": False},
     "method": {"type": "str", "choices": ["force_update", "scale"], "default": "force_update"},
     "minimum_moves": {"type": "int", "default": 1},
 }
 
 
 def rebalance(host: Host) -> RebalanceResult:
-    if host.params["all"]:
-        host.warn("The option all is deprecated. Use services: '*' instead.")
-        host.params["services"] = [*host.params["services"], "*"]
     if not (host.params["services"] or host.params["labels"]):
         raise Refused("rebalance services", "none is named", "Set services, where * stands for all, or labels")
     operation = Rebalance(host)

@@ -22,7 +22,7 @@ attributes:
     details:
       - Refreshes the package lists if something is missing. Cannot predict whether downloads succeed and libraries then work.
 requirements:
-  - Python 3.8 or newer on the managed node
+  - Python 3.9 or newer on the managed node
 options:
   method:
     description:

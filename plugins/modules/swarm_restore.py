@@ -106,16 +106,6 @@ options:
     type: dict
     default: {}
     version_added: 1.0.0
-  lend_address:
-    description: Deprecated. It has the effect of O(move_address), and no address is added to the host.
-    type: bool
-    default: false
-  interface:
-    description: Deprecated and ignored, because no address is added to the host.
-    type: str
-  prefix:
-    description: Deprecated and ignored, because no address is added to the host.
-    type: int
 notes:
   - Only the manager addresses in the archive are probed, and an unreachable manager may still be running. The role
     P(quorate.swarm.restore#role) also verifies on each host that the engine is stopped, and requires unreachable managers
@@ -161,7 +151,6 @@ moved_from:
   description: The archived raft address if O(move_address) changes it, else null.
   returned: success
   type: str
-lent: {description: Deprecated. Always V(false)., returned: success, type: bool}
 autolock: {description: Whether the swarm is autolocked., returned: success, type: bool}
 certificate_reissued:
   description: The replacement of an expired node certificate, or null if it had not expired.
@@ -291,9 +280,6 @@ ARGUMENTS: dict[str, t.Any] = {
     "move_address": {"type": "bool", "default": False},
     "lost_nodes": {"type": "list", "elements": "str", "default": []},
     "hostnames": {"type": "dict", "default": {}},
-    "lend_address": {"type": "bool", "default": False},
-    "interface": {"type": "str"},
-    "prefix": {"type": "int"},
 }
 
 

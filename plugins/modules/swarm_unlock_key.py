@@ -52,11 +52,6 @@ options:
       - When the current key was created, such as V(2026-01-31T02:03:04Z). The escrow records this time, the engine does not.
       - Without it, O(rotate=older_than) treats the key as old.
     type: str
-  known_keys:
-    description: Deprecated. Use O(unlock_keys) instead.
-    type: list
-    elements: str
-    default: []
   wait_timeout:
     description: Seconds to wait until the key file of this manager is encrypted with the current key.
     type: int
@@ -182,7 +177,6 @@ ARGUMENTS: dict[str, t.Any] = {
     "rotate": {"type": "raw", "default": "never"},
     "older_than": {"type": "float"},
     "created": {"type": "str"},
-    "known_keys": {"type": "list", "elements": "str", "default": [], "no_log": True},
     "wait_timeout": {"type": "int", "default": 30},
     "current_fingerprint": {"type": "str"},
     "keep_key_file": {"type": "bool", "no_log": False},
@@ -191,14 +185,11 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 def change(host: Host) -> UnlockKeyResult:
-    if host.params["known_keys"]:
-        host.warn("known_keys is deprecated. Use unlock_keys instead.")
     returns_key = host.params["return_key"]
     if returns_key and not host.module.no_log and not host.params["escrow_cluster_id"]:
         raise Refused("return the unlock key", "this task would show it", "Set no_log to true for the task")
     result, key = manage_unlock_key(host)
     if returns_key:
-        host.module.no_log_values.discard(key)
         result.unlock_key = key
     elif result.change in ("enable", "rotate") and not host.check:
         host.warn(

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The collection still offers everything that a released commit offered."""
+"""The collection still offers the current names of the last release."""
 
 from __future__ import annotations
 
@@ -44,8 +44,7 @@ def _changes(name, before, now):
         yield "type changed"
     if "choices" in now and not set(before.get("choices", [None])) <= set(now["choices"]):
         yield "choice removed"
-    # A deprecated variable has no default of its own: its replacement has it.
-    if "default" in before and now.get("default", before["default"]) != before["default"]:
+    if "default" in before and now.get("default") != before["default"]:
         yield "default changed"
 
 
@@ -59,11 +58,6 @@ def test_released_interface_is_still_offered(record, current):
 def test_every_exception_is_needed(current):
     found = {problem for record in RECORDS for problem in incompatibilities(read_record(record), current)}
     assert set(EXCEPTIONS["changes"]) <= found
-
-
-def test_no_plugin_has_a_tombstone():
-    routing = yaml.safe_load((HERE.parents[1] / "meta/runtime.yml").read_text())["plugin_routing"]
-    assert [name for routes in routing.values() for name, route in routes.items() if "tombstone" in route] == []
 
 
 @pytest.mark.parametrize(

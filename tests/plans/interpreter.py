@@ -43,7 +43,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing, FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     main_repository,
     repository_in_use,
@@ -96,7 +95,7 @@ def action_of(task: SimpleNamespace | None) -> SimpleNamespace:
 
 def settings_of(variables: Json) -> Settings:
     """The real resolver."""
-    return CompatSettings.of(action_of(None), variables)
+    return Settings.of(action_of(None), variables)
 
 
 @pass_context

@@ -31,21 +31,21 @@ def before_the_first_backup(site):
 #: By name: the role, its world, the number of tasks, and the calls of each module on all hosts together.
 EXPECTED = {
     "prepare": ("prepare", CASES["prepare"], 4, {"requirements": 3}),
-    "default backup": ("backup", one_swarm(), 17, {"backup": 1, "info": 6}),
-    "hot backup": ("backup", one_swarm(backup_method="hot"), 13, {"backup": 1, "info": 3}),
-    "cold backup": ("backup", one_swarm(backup_method="cold"), 17, {"backup": 1, "info": 6}),
+    "default backup": ("backup", one_swarm(), 16, {"backup": 1, "info": 6}),
+    "hot backup": ("backup", one_swarm(backup_method="hot"), 12, {"backup": 1, "info": 3}),
+    "cold backup": ("backup", one_swarm(backup_method="cold"), 16, {"backup": 1, "info": 6}),
     "backup_data": (
         "backup_data",
         CASES["backup_data"],
-        23,
+        22,
         {"archive_fetch": 1, "backup": 1, "data_backup": 2, "info": 8, "repository_labels": 1},  # the last only once
     ),
-    "health": ("health", one_swarm(), 14, {"backup_info": 3, "info": 3}),
-    "health with a repository": ("health", before_the_first_backup, 16, {"backup_info": 3, "info": 4}),
+    "health": ("health", one_swarm(), 13, {"backup_info": 3, "info": 3}),
+    "health with a repository": ("health", before_the_first_backup, 15, {"backup_info": 3, "info": 4}),
     "restore": (
         "restore",
         CASES["restore"],
-        104,
+        101,
         {
             "archive_copy": 1,
             "archive_fetch": 1,
@@ -61,7 +61,7 @@ EXPECTED = {
     "restore with data": (
         "restore",
         restore_with_data,
-        108,
+        105,
         {
             "archive_copy": 1,
             "archive_fetch": 1,
@@ -80,7 +80,7 @@ EXPECTED = {
     "recover_quorum": (
         "recover_quorum",
         CASES["recover_quorum"],
-        78,
+        76,
         {"gossip": 1, "info": 13, "join_token_info": 1, "member": 2, "node": 2, "recover": 2},
     ),
     "restore_data": ("restore_data", CASES["restore_data"], 30, {"data_restore": 10, "data_services": 3, "info": 8}),

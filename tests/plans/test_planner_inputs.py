@@ -69,13 +69,6 @@ def test_an_ignored_result_reads_as_skipped_even_if_it_is_registered(run: Run, m
     assert [outcome.skipped for outcome in outcomes] == [True]
 
 
-def test_the_option_seen_still_names_results_of_the_user(run: Run) -> None:
-    expected = plan(run)["steps"]
-    for variables in run.known.values():
-        variables["drain_managers_info"] = variables.pop("__drain_managers_info")
-    assert plan(run, seen=["drain_managers_info"])["steps"] == expected != {}
-
-
 def test_health_without_a_remedy_ignores_the_remedy_of_an_earlier_run_in_the_play(site: Site) -> None:
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
     site.world.stop("m3")

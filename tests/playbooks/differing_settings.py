@@ -209,7 +209,7 @@ WITHOUT_VALUE = {
     """,
     "It names the hosts, the archive or the data of one incident, on the command line.": """
         bring_nodes_back_host bring_nodes_back_lost_managers bring_nodes_back_send_back bring_nodes_back_skip_start
-        copy_archive_archive copy_archive_checksum health_restart_hosts history_compared_with
+        copy_archive_archive health_restart_hosts history_compared_with
         move_manager_hosts move_manager_lost_managers
         rejoin_manager_host remove_node_node repair_lost_managers repair_second_host
         restore_at restore_host restore_lost_managers restore_nodes
@@ -219,6 +219,7 @@ WITHOUT_VALUE = {
         bring_nodes_back_before bring_nodes_back_former bring_nodes_back_known bring_nodes_back_settings
         bring_nodes_back_successors move_manager_former
     """,
+    "The simulated runs have one vault secret.": "unlock_key_escrow_vault_id",
     "It needs a program that the simulated controller lacks.": """
         swarm_archive_age_identity swarm_archive_restic swarm_escrow_program
     """,
@@ -226,11 +227,6 @@ WITHOUT_VALUE = {
 
 
 def settings_of(role: str) -> set[str]:
-    """Return the options of all entry points of a role, without the deprecated names of other options."""
+    """Return the options of all entry points of a role."""
     entry_points = yaml_load((ROOT / f"roles/{role}/meta/argument_specs.yml").read_text())["argument_specs"]
-    return {
-        name
-        for entry_point in entry_points.values()
-        for name, option in entry_point["options"].items()
-        if "Deprecated" not in str(option["description"])
-    }
+    return {name for entry_point in entry_points.values() for name in entry_point["options"]}

@@ -28,7 +28,7 @@ SECRET = re.compile(r"SWMKEY-1|SWMTKN-1")
 DEFECT = re.compile(
     r"Traceback|\b[A-Z]\w+Error\b|is undefined|has no attribute|invalid input|templating|Unsupported parameters"
 )
-#: The lines of a playbook that newer versions of Ansible show with an error.
+#: The lines of a playbook that Ansible shows with an error.
 LISTING = re.compile(r"^\d+ .*", re.MULTILINE)
 
 

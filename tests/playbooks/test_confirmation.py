@@ -14,7 +14,7 @@ from simulated_site import Site
 
 pytestmark = pytest.mark.slow
 
-#: Tasks that change something, for a file that a role runs before its plan.
+#: Tasks that change something, as a role could run them before its plan.
 EARLY_TASKS = {
     "engine": {"quorate.swarm.swarm_engine": {"state": "stopped"}},
     "escrow": {"quorate.swarm.swarm_escrow": {"cluster_id": RED, "keys": "{{ swarm_unlock_keys }}"}},
@@ -24,14 +24,13 @@ EARLY_TASKS = {
 @pytest.mark.parametrize("task", EARLY_TASKS.values(), ids=EARLY_TASKS)
 def test_a_task_before_the_plan_changes_nothing(site: Site, task: dict[str, Any]) -> None:
     site.world.add_swarm(RED, ["m1"])
-    tasks = site.controller / "early.yml"
-    escrow = {"swarm_escrow_file": str(site.controller / "escrow.yml"), "unlock_key_escrow_tasks": ""}
-    tasks.write_text(json.dumps([{"name": "Too early", **task, "vars": escrow}]))
-    variables = {"unlock_key_escrow_tasks": str(tasks)}
+    as_if_in_role = {
+        "ansible_role_name": "quorate.swarm.repair",
+        "swarm_escrow_file": str(site.controller / "escrow.yml"),
+    }
+    tasks = [{"name": "Too early", **task, "vars": as_if_in_role}]
     playbook = site.controller / "own.yml"
-    playbook.write_text(
-        json.dumps([{"hosts": "all", "gather_facts": False, "vars": variables, "roles": ["quorate.swarm.repair"]}])
-    )
+    playbook.write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
     before = site.everything()
     run = site.play(playbook, swarm_unlock_keys=[KEY])
     assert site.everything() == before

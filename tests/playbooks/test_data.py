@@ -28,7 +28,7 @@ def has_started(site: Site) -> bool:
 
 @each_recovery
 def test_no_task_starts_before_every_host_has_its_data(site: Site, playbook, begin) -> None:
-    """The name of a volume and the commands have braces, which ansible-core 2.16 must not take for templates."""
+    """The name of a volume and the commands have braces, which Ansible must not take for templates."""
     case = begin(site)
     clusters = [host["cluster"] for host in site.world.hosts.values()]
     site.world.hosts["w1"]["download_fails"] = "connection reset"

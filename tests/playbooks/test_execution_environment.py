@@ -53,7 +53,6 @@ def test_tasks_of_the_user_neither_rotate_nor_store_a_key(site):
     for module, arguments in {
         "swarm_unlock_key": {"rotate": True, "escrow_cluster_id": RED},
         "swarm_escrow": {"entries": entries},
-        "swarm_unlock_key_escrow": {"entries": entries, "path": options["swarm_escrow_file"]},
     }.items():
         tasks = [{f"quorate.swarm.{module}": arguments}]
         path.write_text(json.dumps([{"hosts": "m1", "gather_facts": False, "tasks": tasks}]))

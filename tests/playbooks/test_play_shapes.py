@@ -31,7 +31,7 @@ PARTLY_USEFUL = ("backup_data", "health", "unlock")
 
 @functools.cache
 def empty_answers():
-    """ansible-core 2.16 reads an empty answer as "", and later versions as None. Each run has both."""
+    """An empty answer is "", or None if a template yields nothing. Each run has both."""
     names = set()
     for path in ROOT.glob("roles/*/meta/argument_specs.yml"):
         for entry_point in yaml_load(path.read_text())["argument_specs"].values():

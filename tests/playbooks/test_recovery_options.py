@@ -44,7 +44,7 @@ def test_restore_in_a_play_of_one_host(site):
     archive = site.add_archive("m2")
     site.world.lose("m1")
     site.world.lose("m2")
-    options = {"restore_archive": str(archive), "restore_unlock_key": KEY, "restore_confirmed": True}
+    options = {"swarm_archive": str(archive), "swarm_unlock_keys": KEY, "restore_confirmed": True}
     escrow = str(site.controller / "escrow.yml")
     run = site.play(own_playbook(site, "restore", hosts="m2"), swarm_escrow_file=escrow, **options)
     assert run.status == 0 and all_up(site, 2, 3), run.output

@@ -18,9 +18,9 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
 from ansible_collections.quorate.swarm.plugins.modules.swarm_schedule_trial import LAUNCHER, STRICT_INVENTORY
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import given_settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 pytestmark = pytest.mark.thorough
 
@@ -67,7 +67,7 @@ def output_of(folder: Path, changes: dict[str, object], given: dict[str, str]) -
         "cron", "ops", str(folder), str(PROGRAMS / "ansible-playbook"), "hosts.yml", "quorate.swarm.backup"
     )
     trial = dataclasses.replace(trial, **changes)
-    fingerprints = given_settings(CompatSettings(given, lambda value: value, (trial.role,), given), trial.role)
+    fingerprints = given_settings(Settings(given, lambda value: value, (trial.role,), given), trial.role)
     own = [entry.format(folder=folder) for entry in trial.environment]
     site = [f"HOME={folder}", f"ANSIBLE_COLLECTIONS_PATH={folder}", "LC_ALL=C.UTF-8", f"PATH={os.defpath}"]
 

@@ -38,50 +38,49 @@ def inventory(site, variables):
 @pytest.mark.parametrize(
     "source", ["role", *(pytest.param(name, marks=thorough) for name in ("extra", "inventory", "play"))]
 )
-def test_old_names_apply_to_their_own_role_and_warn_once(swarm, source):
-    old = {"backup_directory": "/srv/old", "backup_collect_to": "copies", "backup_metrics_directory": "~/metrics"}
-    given = {"role": {}, "extra": {}, "inventory": {}, "play": {}, source: old}
+def test_settings_apply_from_every_source(swarm, source):
+    settings = {"swarm_backup_directory": "/srv/old", "swarm_copies": "copies", "swarm_metrics_directory": "~/metrics"}
+    given = {"role": {}, "extra": {}, "inventory": {}, "play": {}, source: settings}
     (swarm.controller / "metrics").mkdir()
-    roles = [{"role": "quorate.swarm.backup", **given["role"]}, "quorate.swarm.health"]
+    roles = [{"role": "quorate.swarm.backup", "vars": given["role"]}]
     play = {"hosts": "swarm_managers", "gather_facts": False, "vars": given["play"], "roles": roles}
     run = swarm.play(write(swarm, "play.yml", [play]), inventory(swarm, given["inventory"]), **given["extra"])
     assert run.status == 0, run.output
     (archive,) = swarm.world.root("m2").glob("srv/old/*")
     assert (swarm.controller / "copies" / archive.name).exists()
     assert [("backup" in path.name) for path in swarm.controller.glob("metrics/*.prom")] == [True]
-    assert [said(run).count(f"{name} is deprecated. Use swarm_") for name in old] == [1, 1, 1]
-    assert run.output.count("[WARNING]") == 3, run.output
+    assert "[WARNING]" not in run.output, run.output
 
 
 @thorough
-def test_the_archive_named_by_old_variables_is_the_one_verified(swarm):
+def test_the_archive_that_is_named_is_the_one_verified(swarm):
     swarm.add_archive("m2")
-    old = ("verify_backup_archives_on=controller", "verify_backup_archive=~/gone.tar.gz")
-    run = swarm.play("verify_backup", "verify_backup_host=m2", *old)
+    named = ("swarm_archive_on=localhost", "swarm_archive=~/gone.tar.gz")
+    run = swarm.play("verify_backup", "verify_backup_host=m2", *named)
     assert run.status == 2
     assert "gone.tar.gz on m2: NOT GOOD" in said(run)
 
 
 @thorough
-def test_an_old_expectation_of_health_fails_the_run(swarm):
-    run = swarm.play("health", health_expect=[{"query": "length(nodes)", "is": 99, "message": "too few nodes"}])
+def test_an_unmet_expectation_of_health_fails_the_run(swarm):
+    run = swarm.play("health", swarm_expect=[{"query": "length(nodes)", "is": 99, "message": "too few nodes"}])
     assert run.status == 2
     assert "too few nodes" in said(run)
     assert "swarm_workers" not in run.output
 
 
 @thorough
-def test_an_old_expectation_of_restore_fails_the_run(site):
+def test_an_unmet_expectation_of_restore_fails_the_run(site):
     expect = [{"query": "length(nodes)", "is": 99, "message": "too few nodes"}]
     options = CASES["restore"](site).options
-    run = site.play("restore", "restore_join=false", "restore_wait_timeout=1", restore_expect=expect, **options)
+    run = site.play("restore", "restore_join=false", "swarm_wait_timeout=1", swarm_expect=expect, **options)
     assert run.status == 2
     assert "too few nodes" in said(run)
 
 
 @thorough
-def test_an_empty_old_group_does_not_fall_back_to_all_managers(swarm):
-    run = swarm.play("drain_managers", inventory(swarm, {}), "drain_managers_managers_group=staging")
+def test_an_empty_group_does_not_fall_back_to_all_managers(swarm):
+    run = swarm.play("drain_managers", inventory(swarm, {}), "swarm_managers_group=staging")
     assert run.status != 0
     assert "Groups found: staging (empty), swarm_managers." in said(run)
     assert out_of_service(swarm) == []

@@ -59,6 +59,6 @@ def test_it_writes(lab: Lab, playbook: RunPlaybook) -> None:
         playbook,
         {"quorate.swarm.swarm_node": label, "register": "labelled", "failed_when": "not labelled.changed"},
         {"quorate.swarm.swarm_node": label, "register": "again", "failed_when": "again.changed"},
-        {"quorate.swarm.swarm_rebalance": {"all": True}, "register": "even", "failed_when": "even.changed"},
+        {"quorate.swarm.swarm_rebalance": {"services": "*"}, "register": "even", "failed_when": "even.changed"},
     )
     assert lab.host("m1").docker("node", "inspect", "self", "--format", "{{.Spec.Labels}}") == "map[zone:a]"

@@ -66,35 +66,10 @@ def test_relative_path_on_the_controller(site, variables):
     assert "1 of 1 archives good at level raft" in verify(site, swarm_archive_on="localhost", **variables).stdout
 
 
-def test_damaged_archive_under_the_old_names_fails_with_its_own_path(site):
-    result = verify(site, check_rc=False, verify_backup_archive="./cut.zip", verify_backup_archives_on="controller")
+def test_damaged_archive_fails_with_its_own_path(site):
+    result = verify(site, check_rc=False, swarm_archive="./cut.zip", swarm_archive_on="localhost")
     assert f"NOT GOOD: Could not read the archive {site.folder}/cut.zip:" in result.stdout
     assert result.recap["m1"]["failed"] == 1
-
-
-@pytest.mark.parametrize("source", ["controller", "restic"])
-def test_deprecated_role_lists_copies_and_removes(site, source):
-    repository = {"repository": str(site.folder / "restic"), "password_file": str(site.folder / "password")}
-    store = {"archive": str(site.archive), "initialize": True, **repository}
-    variables = {
-        "fetch_archive_on": source,
-        "fetch_archive_directory": str(site.folder),
-        "fetch_archive_restic": {**repository, "host": "localhost", "environment": {"GOGC": 20}},
-    }
-
-    def role(entry, **more):
-        include = {"name": "quorate.swarm.fetch_archive", "tasks_from": entry}
-        return {"ansible.builtin.include_role": include, "vars": {**variables, **more}}
-
-    result = site.tasks(
-        {"quorate.swarm.swarm_archive_copy": store, "delegate_to": "localhost", "when": source == "restic"},
-        role("list"),
-        role("get", fetch_archive_archive="{{ fetch_archive_found[0] }}"),
-        {"ansible.builtin.command": "cmp {{ fetch_archive_path }} /var/backups/quorate-swarm/" + site.archive.name},
-        role("forget"),
-        {"ansible.builtin.command": "test ! -e {{ fetch_archive_path }}"},
-    )
-    assert "fetch_archive is deprecated" in " ".join(result.stderr.split())
 
 
 def test_history_of_a_directory_on_the_host(site):

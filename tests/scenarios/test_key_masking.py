@@ -48,7 +48,7 @@ def test_no_form_of_a_key_is_printed(lab, archive, playbook):
         {**verify(unlock_keys="{{ commas }}x"), "ignore_errors": True},
         {**verify(unlock_key="{{ commas }}", no_such_option=1), "ignore_errors": True},
     ]
-    role = {"role": "quorate.swarm.verify_backup", "verify_backup_unlock_keys": "{{ commas }}"}
+    role = {"role": "quorate.swarm.verify_backup", "vars": {"swarm_unlock_keys": "{{ commas }}"}}
     run = playbook(lab, [{"hosts": "m1", "gather_facts": False, "roles": [role], "tasks": tasks}], forms)
     assert "1 of 1 archives good at level raft" in run.stdout
     assert run.recap["m1"]["ignored"] == 2

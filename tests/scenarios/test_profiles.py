@@ -114,7 +114,7 @@ def test_the_profile_newest_replaces_the_programs(lab_factory, engine):
         user = unprivileged_user(lab)
         user.write_inventory({})
         python = run_unprivileged(user, "ansible -i inventory m1 -m setup -a 'gather_subset=!all filter=*_version'")
-        assert '"ansible_python_version": "3.14.' in python
+        assert '"ansible_python_version": "3.15.' in python
         assert release(lab.host("m1").run("restic version").stdout) >= (0, 19)
         assert release(run_unprivileged(user, "restic version")) >= (0, 19)
         assert release(run_unprivileged(user, "rclone version")) >= (1, 75)

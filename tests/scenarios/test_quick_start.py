@@ -17,9 +17,9 @@ from helpers.backup import unit
 from helpers.control_host import PROGRAMS, as_ops, heartbeats, install_ansible, start_monitor
 from helpers.manual import DOCS, code_blocks, example_files, runbook_steps
 from helpers.new_user import run_unprivileged, unprivileged_user
+from helpers.releases import unpack_release
 from helpers.runner import check_no_secret, collections_path
 from helpers.s3 import Bucket, s3_server
-from helpers.upgrade import COMMITS, unpack_release
 
 from quorate_lab import Host, Lab, profiles
 from quorate_lab.process import execute, wait_until
@@ -144,8 +144,8 @@ def fire_backup_timer(controller: Host) -> None:
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize(
     ("autolock", "earlier_release"),
-    [(False, ""), (True, ""), *((True, version) for version in COMMITS)],
-    ids=["after_the_first_backup", "with_autolock", *COMMITS],
+    [(False, ""), (True, ""), (True, "1.5.0")],
+    ids=["after_the_first_backup", "with_autolock", "1.5.0"],
 )
 def test_the_production_setup_from_a_tarball(
     lab_factory: LabFactory, engine: str, tmp_path: Path, autolock: bool, earlier_release: str

@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role membership and a restore without joins, from plays of one host, with a service that has local data."""
+"""A restore without joins, from plays of one host, with a service that has local data."""
 
 from __future__ import annotations
 
-from helpers.backup import ask, node_id
+from helpers.backup import ask
 
 from quorate_lab.process import wait_until
 
@@ -27,35 +27,8 @@ def assert_database_is_back(manager, host):
     assert not ask(manager, "GET", "/services/db")["Spec"]["Labels"]
 
 
-def on_m1(role, *entry_points):
-    tasks = [{"include_role": {"name": f"quorate.swarm.{role}", "tasks_from": name}} for name in entry_points]
-    return [{"hosts": "m1", "gather_facts": False, "tasks": tasks}]
-
-
-def test_membership_keeps_labels_and_data(lab_factory, playbook):
-    with lab_factory(managers=1, workers=1) as lab:
-        manager, worker = lab.host("m1"), lab.host("w1")
-        start_database(manager, worker)
-        manager.run("docker node update --label-add zone=b w1")
-        before, cluster = node_id(worker), ask(manager, "GET", "/swarm")["ID"]
-        variables = {"membership_host": "w1", "membership_role": "worker", "membership_cluster_id": cluster}
-
-        run = playbook(lab, on_m1("membership", "undisturbed.yml", "leave.yml", "join.yml"), variables)
-
-        assert "membership is deprecated" in " ".join(run.stderr.split())
-        node = ask(manager, "GET", "/nodes/w1")
-        assert node["ID"] != before and node["Spec"]["Labels"] == {"zone": "b"}
-        assert_database_is_back(manager, worker)
-
-        manager.run("docker node update --label-rm zone w1")
-        former = [{"id": before, "hostname": "w1", "labels": {"zone": "c"}, "availability": "active"}]
-        playbook(lab, on_m1("membership", "join"), {**variables, "membership_former": former})
-        assert ask(manager, "GET", f"/nodes/{node['ID']}")["Spec"]["Labels"] == {"zone": "c"}
-
-        worker.run("systemd-run --unit quorate-swarm-dead-man sleep 600")
-        variables["membership_wait_timeout"] = 1
-        refused = playbook(lab, on_m1("membership", "undisturbed"), variables, check_rc=False)
-        assert refused.rc != 0 and "Do not start the engine of w1" in refused.stdout
+def on_m1(role):
+    return [{"hosts": "m1", "gather_facts": False, "tasks": [{"include_role": {"name": f"quorate.swarm.{role}"}}]}]
 
 
 def test_a_service_stays_parked_until_its_host_may_join(lab_factory, playbook, module):
@@ -66,11 +39,11 @@ def test_a_service_stays_parked_until_its_host_may_join(lab_factory, playbook, m
         archive = module(lab, "m1", "swarm_backup", method="hot")["archive"]
         second.run("docker swarm leave --force")
         first.run("docker swarm leave --force")
-        variables = {"restore_archive": archive, "restore_archive_on": "host", "restore_confirmed": True}
+        variables = {"swarm_archive": archive, "swarm_archive_on": "m1", "restore_confirmed": True}
 
-        run = playbook(lab, on_m1("restore", "main"), variables, ["-e", "restore_join=false"])
+        run = playbook(lab, on_m1("restore"), variables, ["-e", "restore_join=false"])
 
         assert "Still parked: db." in run.stdout and "Left out as requested: m2." in run.stdout
         assert ask(second, "GET", "/info")["Swarm"]["LocalNodeState"] == "inactive"
-        playbook(lab, on_m1("bring_nodes_back", "main"))
+        playbook(lab, on_m1("bring_nodes_back"))
         assert_database_is_back(first, second)

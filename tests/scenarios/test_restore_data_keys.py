@@ -12,7 +12,7 @@ import os
 
 import pytest
 from helpers.data import typed
-from helpers.upgrade import unpack_release
+from helpers.releases import unpack_release
 
 from quorate_lab import newest_tools
 from quorate_lab.process import execute

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.control_host import COMPILED, as_ops, heartbeats, install_ansible, start_monitor
+from helpers.releases import unpack_release
 
 from quorate_lab import Host
 from quorate_lab.process import wait_until
@@ -31,10 +32,11 @@ VAULT = ["--vault-password-file", "/home/ops/vault-password"]
 INSTALLED = "cat /etc/systemd/system/quorate-* /var/spool/cron/crontabs/* 2>/dev/null; true"
 
 
-def install_collection(host: Host) -> None:
+def install_collection(host: Host, source: Path = ROOT) -> None:
     collection = host.disk / "home/ops/.ansible/collections/ansible_collections/quorate/swarm"
+    shutil.rmtree(collection, ignore_errors=True)
     for folder in ("meta", "playbooks", "plugins", "roles"):
-        shutil.copytree(ROOT / folder, collection / folder, ignore=COMPILED)
+        shutil.copytree(source / folder, collection / folder, ignore=COMPILED)
     host.run("mkdir -p /etc/quorate/group_vars; chown -R ops /home/ops /etc/quorate")
 
 
@@ -132,3 +134,22 @@ def test_cron_runs_a_job_that_has_passed_with_the_path_of_the_crontab(host: Host
     host.run("systemctl unmask cron; systemctl start cron")
     as_ops(host, command(schedule_calendar="* * * * *", schedule_program="ansible-playbook"))
     wait_until(lambda: heartbeats(host, "monitor") == ["up", "up"], timeout=180, what="the heartbeat of the cron job")
+
+
+def test_a_timer_of_release_1_5_0_runs_after_the_upgrade_unless_a_variable_was_removed(
+    host: Host, tmp_path: Path
+) -> None:
+    as_ops(host, command(schedule_state="absent"))
+    install_collection(host, unpack_release("1.5.0", tmp_path))
+    as_ops(host, command())
+    install_collection(host)
+    host.run("rm -r /var/backups/quorate-swarm")
+    before = heartbeats(host, "monitor")
+    host.run("systemctl start quorate-swarm-backup")
+    assert heartbeats(host, "monitor") == [*before, "up"]
+    assert list(host.disk.glob("var/backups/quorate-swarm/*.tar.gz"))
+
+    host.run("echo 'backup_collect_to: /home/ops/copies' > /etc/quorate/group_vars/swarm_managers.yml")
+    assert host.run("systemctl start quorate-swarm-backup", check=False).returncode != 0
+    assert heartbeats(host, "monitor") == [*before, "up", "down"]
+    assert "backup_collect_to by swarm_copies" in refusal(host, command())

@@ -94,37 +94,23 @@ def test_rebalance_names_a_label_that_matches_nothing(lab, playbook):
     assert "web even; no service has the label a" in run.stdout
 
 
-def test_report_options_health_results_and_the_role_metrics(lab, module, playbook, tmp_path):
+def test_report_options_and_health_results(lab, module, playbook, tmp_path):
     for name in ("first", "second"):  # an unchanged swarm gets no new archive
         lab.hosts["m1"].run(f"echo value | docker config create {name} -")
         module(lab, "m1", "swarm_backup", method="hot", directory="/srv/report")
     results = "{{ [health_info.state, health_archives, health_result.lines] | to_json }}"
     tasks = [
         {"import_role": {"name": "quorate.swarm.report"}},
-        {
-            "include_role": {"name": "quorate.swarm.metrics", "tasks_from": "write.yml"},
-            "vars": {
-                "metrics_directory": str(tmp_path),
-                "metrics_kind": "health",
-                "metrics_result": "{{ health_result }}",
-            },
-        },
         {"copy": {"content": results, "dest": str(tmp_path / "results")}, "delegate_to": "localhost"},
     ]
     variables = {"report_directory": str(tmp_path), "swarm_backup_directory": "/srv/report"}
     typed = (
         "report_title='R&D' report_archives=1 health_root_ca_days=9000 health_backup_level=files health_ask_timeout=200"
     )
-    run = playbook(lab, [{"hosts": "m1", "gather_facts": False, "tasks": tasks}], variables, ["-e", typed])
+    playbook(lab, [{"hosts": "m1", "gather_facts": False, "tasks": tasks}], variables, ["-e", typed])
     page = (tmp_path / "quorate-swarm.html").read_text()
     assert "<h1>R&amp;D</h1>" in page
     assert "and 1 older archive" in page
     state, archives, lines = json.loads((tmp_path / "results").read_text())
     assert (state, [archive["good"] for archive in archives]) == ("manager", [True, True])
     assert "root_ca" in " ".join(lines)
-    cluster = ask(lab.hosts["m1"], "GET", "/swarm")["ID"]
-    assert (
-        f'quorate_swarm_services{{cluster_id="{cluster}"}} 1\n'
-        in (tmp_path / f"quorate_swarm_health_{cluster}.prom").read_text()
-    )
-    assert "The role quorate.swarm.metrics is deprecated" in run.stdout + run.stderr

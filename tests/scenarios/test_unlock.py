@@ -190,3 +190,13 @@ def test_restart_if_stuck(lab: Lab, playbook: RunPlaybook) -> None:
     assert changed(run) == {"m1"}
     assert (state(host), is_stuck(host)) == ("locked", False)
     assert host.run(f"systemctl list-units --all --plain --no-legend '{SWITCH}*'").stdout == ""
+
+
+def test_the_module_restarts_an_engine_that_waits_for_a_quorum(lab_factory, module):
+    lab = lab_factory(managers=2, workers=0, autolock=True)
+    for host in lab.hosts.values():
+        host.kill()
+    lab.hosts["m1"].start()
+    result = module(lab, "m1", "swarm_unlock", unlock_key=lab.unlock_key, wait_timeout=0, restart_if_stuck=True)
+    assert (result.get("outcome"), result["state"], result.get("stuck")) == ("locked_again", "locked", False), result
+    assert state(lab.hosts["m1"]) == "locked"

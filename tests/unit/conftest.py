@@ -16,22 +16,13 @@ from pathlib import Path
 from typing import Any, Callable
 
 import pytest
-from ansible.module_utils import basic
+from ansible.module_utils import _internal, basic, secrets
 from ansible.module_utils.common import warnings
-from ansible.module_utils.common.parameters import PASS_VARS
 
 from ansible_collections.quorate.swarm.plugins.module_utils import version
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 
-try:
-    from ansible.module_utils import secrets
-except ImportError:  # before ansible-core 2.22
-    secrets = None
-try:
-    from ansible.module_utils import _internal
-except ImportError:  # before ansible-core 2.18
-    _internal = None
-if sys.version_info >= (3, 10):
+if sys.version_info >= (3, 15):
     from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import decoding
 else:  # the Python of a node, which cannot import the controller's code
     decoding = None
@@ -86,7 +77,7 @@ def masked(value: Any) -> Any:
         return {name: masked(part) for name, part in value.items()}
     if isinstance(value, list):
         return [masked(part) for part in value]
-    return secrets.mask_secrets(value) if secrets and isinstance(value, str) else value
+    return secrets.mask_secrets(value) if isinstance(value, str) else value
 
 
 _REPORT = Host.report
@@ -103,27 +94,22 @@ def run_module(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[st
     """Return a function that runs a module's main() with the given options and returns its result.
 
     The result is what Ansible shows of it: invocation, no_log redaction and all. With *registered* it is what later
-    tasks get, which has been another thing since ansible-core 2.22: there the controller masks what it prints, and no
-    longer the module what it returns. A failed module is told by ``result["failed"]``.
+    tasks get: the controller masks only what it prints. A failed module is told by ``result["failed"]``.
     """
 
     def run(
         main: Callable[[], None], *, check: bool = False, diff: bool = False, registered: bool = False, **options: Any
     ) -> dict[str, Any]:
-        arguments = {**options, "_ansible_check_mode": check, "_ansible_diff": diff}
-        if "inject_invocation" in PASS_VARS:  # ansible-core 2.20 and newer return it only when they are told to
-            arguments["_ansible_inject_invocation"] = True
+        flags = {"_ansible_check_mode": check, "_ansible_diff": diff, "_ansible_inject_invocation": True}
+        arguments = {**options, **flags}
         # It tells the journal or the syslog of this machine; the latter takes no NUL, and then the module fails by it.
         monkeypatch.setattr(basic.AnsibleModule, "log", lambda self, msg, log_args=None: None)
         monkeypatch.setattr(basic, "_ANSIBLE_ARGS", json.dumps({"ANSIBLE_MODULE_ARGS": arguments}).encode())
-        # ansible-core 2.19 and newer ask for the serialization profile as well.
-        monkeypatch.setattr(basic, "_ANSIBLE_PROFILE", "legacy", raising=False)
+        monkeypatch.setattr(basic, "_ANSIBLE_PROFILE", "legacy")
         # Other tests in this process may be of the controller, where a warning goes to the terminal.
-        if hasattr(_internal, "is_controller"):
-            monkeypatch.setattr(_internal, "is_controller", False)
+        monkeypatch.setattr(_internal, "is_controller", False)
         warnings._global_warnings.clear()  # a module begins without the warnings and the secrets of others
-        if secrets:
-            monkeypatch.setattr(secrets, "_secret_masker", type(secrets._secret_masker)())
+        monkeypatch.setattr(secrets, "_secret_masker", type(secrets._secret_masker)())
         reported: list[Any] = []
         monkeypatch.setattr(Host, "report", lambda host, part: (reported.append(part), _REPORT(host, part)))
         capsys.readouterr()

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 
-IS_SUPPORTED = sys.version_info >= (3, 10)
+IS_SUPPORTED = sys.version_info >= (3, 15)
 
 if IS_SUPPORTED:
     from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import decoding
@@ -20,7 +20,7 @@ if IS_SUPPORTED:
 def decode(kind, value, **options):
     """Parse a value, or skip the rest of the test."""
     if not IS_SUPPORTED:
-        pytest.skip("the controller needs Python 3.10")
+        pytest.skip("the controller needs Python 3.15")
     return decoding.decode(kind, value, **options)
 
 

@@ -1,12 +1,11 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tests of node code must load on Python 3.8. These static checks find the usual mistakes without that interpreter."""
+"""The tests of node code must load on Python 3.9. This static check finds the usual mistake without that interpreter."""
 
 from __future__ import annotations
 
 import ast
-import re
 from pathlib import Path
 
 import pytest
@@ -14,8 +13,6 @@ import pytest
 ROOT = Path(__file__).parents[2]
 PACKAGE = "ansible_collections.quorate.swarm."
 NODE_CODE = ("plugins/modules/", "plugins/module_utils/")
-#: Subscripting these types raises TypeError before Python 3.9, except in an annotation.
-NEW_GENERIC = re.compile(r"(dict|frozenset|list|set|tuple|type)$|collections\.")
 
 
 def imported_names(tree):
@@ -46,7 +43,7 @@ def trees():
     while pending:
         file = pending.pop()
         if file.startswith("tests/") and file not in found:
-            found[file] = ast.parse((ROOT / file).read_bytes(), file, feature_version=(3, 8))
+            found[file] = ast.parse((ROOT / file).read_bytes(), file, feature_version=(3, 9))
             pending += imported_files(found[file])
     assert "tests/unit/fake_host.py" in found
     return found
@@ -55,15 +52,3 @@ def trees():
 def test_node_tests_import_no_controller_code(trees):
     imports = [(file, imported) for file, tree in trees.items() for imported in imported_files(tree)]
     assert [(file, imported) for file, imported in imports if not imported.startswith(("tests/", *NODE_CODE))] == []
-
-
-def test_type_aliases_of_node_tests_use_the_generics_of_typing(trees):
-    aliases = []
-    for file, tree in trees.items():
-        names = imported_names(tree)
-        values = [node.value for node in tree.body if isinstance(node, ast.Assign)]
-        for node in (node for value in values for node in ast.walk(value) if isinstance(node, ast.Subscript)):
-            name = ast.unparse(node.value)
-            if NEW_GENERIC.match(names.get(name, name)):
-                aliases.append(f"{file}:{node.lineno}")
-    assert aliases == []

@@ -26,9 +26,9 @@ def calls() -> list[PlannerCall]:
     return [call for call in planner_calls() if (call.operation, call.phase) not in NEVER_RUN]
 
 
-def test_the_calls_in_shared_files_and_deprecated_roles_are_found() -> None:
+def test_the_calls_in_shared_files_are_found() -> None:
     found = {(call.operation, call.phase) for call in calls()}
-    assert found >= {("replay", "ask"), ("maintain", "round_applications_again"), ("membership", "delegated_leave")}
+    assert found >= {("replay", "ask"), ("maintain", "round_applications_again")}
 
 
 def test_a_required_input_is_registered_on_every_path_to_its_phase() -> None:

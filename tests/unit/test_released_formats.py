@@ -24,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import ParkedSlot, Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import original_spec
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of
+from ansible_collections.quorate.swarm.tests.unit.configured_escrow import configured_escrow
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_schedule import DEFAULTS, planned
 from ansible_collections.quorate.swarm.tests.unit.released_archives import RELEASED
 
@@ -90,7 +90,7 @@ def test_the_series_of_archive_copies(root):
 
 
 def test_the_escrow(root):
-    escrow = escrow_of({"swarm_escrow_file": str(root / "escrow.vault")}, [("escrow", VaultSecret(b"fixture"))])
+    escrow = configured_escrow({"swarm_escrow_file": str(root / "escrow.vault")}, [("escrow", VaultSecret(b"fixture"))])
     assert [(each.cluster_id, each.key) for each in escrow.entries()] == [("b" * 25, "SWMKEY-1-" + "A" * 43)]
 
 

@@ -15,29 +15,23 @@ import pytest
 from ansible.plugins.filter.core import to_bool
 from jinja2 import Environment
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import INCLUDED_ROLES
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import is_documented
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import INCLUDED_ROLES, spec_of
 from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
 ROLES = sorted(path.name for path in (COLLECTION / "roles").iterdir() if path.is_dir())
 #: Roles that other roles include. They have no playbook.
-HELPER_ROLES = {"fetch_archive", "membership", "metrics", "swarm", "unlock_key_escrow"}
+HELPER_ROLES = {"swarm"}
 #: Names that are no options, such as the results that roles leave for the user.
 PUBLISHED_NAMES = {
     "backup_result",
     "bring_nodes_back_problem",
     "copy_archive_result",
-    "fetch_archive_found",
-    "fetch_archive_path",
     "health_archives",
     "health_info",
     "health_result",
     "list_backups_result",
     "restore_files_result",
-    "unlock_key_escrow",
-    "unlock_key_escrow_action",
-    "unlock_key_escrow_entries",
     "unlock_key_fingerprint",
     "verify_backup_result",
 }
@@ -50,14 +44,9 @@ def load(*parts: str) -> Any:
 
 
 def options_of(role: str) -> dict[str, Any]:
-    """The options of a role, of all its entry points, without the old names."""
+    """The options of a role, of all its entry points."""
     entry_points = load("roles", role, "meta", "argument_specs.yml")["argument_specs"].values()
-    return {
-        name: option
-        for entry_point in entry_points
-        for name, option in entry_point["options"].items()
-        if not str(option["description"]).startswith("Deprecated. Use C(")
-    }
+    return {name: option for entry_point in entry_points for name, option in entry_point["options"].items()}
 
 
 def code_of(role: str) -> str:
@@ -86,7 +75,8 @@ def planners_of(role: str) -> str:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_variables_of_a_role_bear_its_name(role: str) -> None:
-    assert [name for name in options_of(role) if not f"{name}_".startswith(f"{role}_")] == []
+    others = [name for name in options_of(role) if not f"{name}_".startswith(f"{role}_")]
+    assert others == (["unlock_key_escrow_vault_id"] if role == "swarm" else [])
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -161,7 +151,7 @@ def expressions_of(content: Any, condition: bool = False) -> Iterator[str]:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_yes_and_no_count_as_they_are_meant(role: str) -> None:
-    """As above, for all options that are true or false; as a condition, ansible-core 2.19 refuses text altogether."""
+    """As above, for all options that are true or false; as a condition, Ansible refuses text altogether."""
     flags = "|".join(name for name, option in options_of(role).items() if option["type"] == "bool")
     unclear = [
         expression
@@ -180,6 +170,7 @@ def test_every_role_has_a_playbook_that_runs_it(role: str) -> None:
     assert [ending["name"] for ending in block["always"]] == ["Print the verdict"]
     assert task["ansible.builtin.import_role"] == {"name": f"quorate.swarm.{role}", "rolespec_validate": False}
     first = load("roles", role, "tasks", "main.yml")[0]
+    first = first["block"][0] if "block" in first else first  # the block of the heartbeat
     assert first["ansible.builtin.import_tasks"] == "../../swarm/tasks/enter.yml"
 
 
@@ -204,7 +195,7 @@ def test_tasks_define_only_private_or_published_variables(role: str) -> None:
             defined.update(task.get("vars", ()), task.get("ansible.builtin.set_fact", ()))
             defined.update(filter(None, [task.get("register"), task.get("loop_control", {}).get("index_var")]))
     public = {name for name in defined - PUBLISHED_NAMES if not name.startswith(("__", "ansible_"))}
-    assert {name for name in public if not is_documented(name)} == set()
+    assert {name for name in public if not spec_of(name)} == set()
 
 
 def test_loops_are_in_roles_only() -> None:

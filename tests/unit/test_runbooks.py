@@ -39,7 +39,7 @@ def known_variables() -> set[str]:
     found |= set(re.findall(r"`(swarm_\w+)`", (COLLECTION / "roles/swarm/README.md").read_text()))
     found |= {path.stem for kind in ("modules/*.py", "filter/*.yml") for path in (COLLECTION / "plugins").glob(kind)}
     found |= set(PLAYBOOKS)  # backup_data begins like an option of backup
-    found |= {f"{role}_result" for role in ROLES} | {"fetch_archive_found", "fetch_archive_path"}
+    found |= {f"{role}_result" for role in ROLES}
     for path in (COLLECTION / "roles").glob("*/meta/argument_specs.yml"):
         for entry_point in parse_yaml(path.read_text(encoding="utf-8"))["argument_specs"].values():
             found |= set(entry_point["options"])
@@ -75,15 +75,15 @@ def test_the_contents_name_every_playbook() -> None:
     assert set(PLAYBOOKS) - names_in("start/concepts.md", "All playbooks") == set()
 
 
-def test_the_contents_name_every_module_that_is_not_marked_as_internal_or_deprecated() -> None:
-    mark = re.compile(r'(?m)^short_description: "?(Internal:|Deprecated\.)')
+def test_the_contents_name_every_module_that_is_not_marked_as_internal() -> None:
+    mark = re.compile(r'(?m)^short_description: "?Internal:')
     paths = (COLLECTION / "plugins/modules").glob("swarm_*.py")
     modules = {path.stem for path in paths if not mark.search(path.read_text(encoding="utf-8"))}
     assert "swarm_info" in modules
     assert modules - names_in("integration/your_own_plays.md", "Modules and filters") == set()
 
 
-@pytest.mark.parametrize("path", PAGES, ids=ids)
+@pytest.mark.parametrize("path", [page for page in PAGES if page.stem != "removed_names"], ids=ids)
 def test_commands_run_and_options_exist(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     called = set(re.findall(r"ansible-playbook[^\n]* quorate\.swarm\.(\w+)", text))

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import IO
 from xml.etree import ElementTree
 
-from environments import search_path
+from environments import QUIET_ANSIBLE, search_path
 from stage import COLLECTIONS, ROOT
 
 BUILD = ROOT / "build"
@@ -54,6 +54,7 @@ def tool_environment() -> dict[str, str]:
         NO_COLOR="1",
         PATH=f"{VENV_BIN}{os.pathsep}{search_path()}",
         PYTHONUNBUFFERED="1",
+        PYTHONWARNINGS=QUIET_ANSIBLE,
     )
     return environment
 

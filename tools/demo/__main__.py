@@ -20,9 +20,10 @@ from pathlib import Path
 from typing import Any
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests/lab"))
+sys.path[:0] = [str(Path(__file__).resolve().parents[2] / folder) for folder in ("tests/lab", "tools")]
 
 from demo_swarm import ORDERS, call, fill, sql  # noqa: E402
+from environments import QUIET_ANSIBLE  # noqa: E402
 
 from quorate_lab import DEFAULT_ENGINE, Host, Lab  # noqa: E402
 from quorate_lab.slots import borrowed_lab  # noqa: E402
@@ -89,6 +90,7 @@ def playbook(user: ControllerUser, name: str, variables: dict[str, Any]) -> None
         **user.environment,
         "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS),
         "ANSIBLE_STDOUT_CALLBACK": CALLBACK,
+        "PYTHONWARNINGS": QUIET_ANSIBLE,
     }
     argv = user.command("ansible-playbook", "-i", "inventory", name, "-e", "@variables.json")
     ended = subprocess.run(argv, env=environment, check=False)

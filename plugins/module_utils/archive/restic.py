@@ -87,10 +87,6 @@ class Restic:
             for path in snapshot.get("paths") or ():
                 self._snapshots.setdefault(posixpath.basename(path), []).append(snapshot["id"])
 
-    def snapshots_of(self, name: str) -> list[str]:
-        """The IDs of the snapshots with an archive, as of the last listing."""
-        return self._snapshots.get(name, [])
-
     def has(self, name: str, checksum: str) -> bool:
         """Whether the repository has an archive of that name. The caller verifies its content by reading it back."""
         return name in self.archives()

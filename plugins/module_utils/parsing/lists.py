@@ -40,8 +40,6 @@ def parse_list(value: object, *, names: bool = False) -> list[t.Any]:
 
 
 def _items(value: object) -> list[t.Any]:
-    if getattr(value, "__ENCRYPTED__", False):  # before ansible-core 2.19, a vaulted string is a sequence and no str
-        value = str(value)
     if isinstance(value, str):
         return _split(trimmed(value))
     if isinstance(value, (collections.abc.Sequence, collections.abc.Set)):

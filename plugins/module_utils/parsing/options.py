@@ -11,7 +11,6 @@ from .keys import split_unlock_keys
 from .lists import parse_list
 from .text import unquoted
 
-_KEYS = ("unlock_keys", "known_keys")
 _TIMES = ("at", "compared_at", "since")
 #: Lists whose items never contain a blank.
 _NAMES = (
@@ -34,7 +33,7 @@ def parse_option(name: str, argument: t.Mapping[str, t.Any], value: t.Any) -> t.
     """Return the clean form of an option's value. `argument` is its entry in the argument spec."""
     if isinstance(value, dict):
         return value  # Ansible refuses it where it wants another type
-    if name in _KEYS:
+    if name == "unlock_keys":
         return split_unlock_keys(value)  # the module refuses a malformed one, which is masked too
     if name in _VERBATIM and isinstance(value, list):
         return value

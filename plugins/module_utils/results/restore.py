@@ -37,7 +37,6 @@ class RestoreResult(ArchivedSwarm):
     """The fields that check mode returns too."""
 
     changed: bool
-    lent: bool  #: deprecated, and always false
     autolock: bool
     certificate_reissued: ReissuedCertificate | None
     point: ReachedPoint | None

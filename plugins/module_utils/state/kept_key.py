@@ -15,7 +15,6 @@ from pathlib import Path
 from ..errors import BadArchive, PermissionDenied, Refused, SwarmError
 from ..file_names import NODE_KEY
 from ..host.disk import replace_file
-from ..parsing.keys import PREFIX
 from ..raft import store as raft_store
 from ..raft.salvage import salvage
 from ..raft.seal import RaftKeys
@@ -100,15 +99,6 @@ def lost_key(state_directory: Path, keys: t.Collection[bytes]) -> bytes | None:
     except SwarmError:
         pass  # nothing can be recovered from a damaged copy or store
     return None
-
-
-def for_result(key: bytes) -> str:
-    """Encode a key for RESULT_FIELD. Ansible would mask its usual spelling; the prefix lets the controller mask this one."""
-    return PREFIX + key.hex()
-
-
-def from_result(text: str) -> bytes:
-    return bytes.fromhex(text[len(PREFIX) :])
 
 
 def _stored_unlock_keys(state_directory: Path, keys: RaftKeys) -> list[bytes]:

@@ -5,13 +5,12 @@
 
 from __future__ import annotations
 
-import abc
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import ModuleAction
 
 
-class FirstContactAction(ModuleAction, abc.ABC):
+class FirstContactAction(ModuleAction):
     """Base class of the actions whose module may be the first that a run sends to its host."""
 
     def _require_answer(self, task_vars: t.Any) -> None:

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import abc
 import contextlib
 import dataclasses
 import functools
@@ -21,14 +20,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_sources import with_archive_sources
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import CHANGING_OPTIONS, EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.garbage_collection import pause_garbage_collection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
-    KEY_OPTIONS,
     module_options,
     with_variable_names,
 )
@@ -50,7 +48,7 @@ class ModuleAction(ActionBase):
         common: Json = super().run(tmp, task_vars)
         disable_become_on_controller(self, task_vars)
         try:
-            settings = self._settings(task_vars)
+            settings = Settings.of(self, task_vars)
             if task_vars.get(_AS_DELEGATE):
                 settings = dataclasses.replace(settings.for_host(self._task.delegate_to), borrows=True)
             result = run_guarded(self._task, settings, functools.partial(self._run_with_settings, settings, task_vars))
@@ -61,14 +59,6 @@ class ModuleAction(ActionBase):
             message = self._with_variable_names(result["msg"], task_vars)
             result["msg"] = PrintedCommands(self, task_vars).complete(message)
         return t.cast(Json, merge_hash(common, result))
-
-    @abc.abstractmethod
-    def _settings(self, task_vars: t.Any) -> Settings:
-        """Return the variables of the task."""
-
-    @abc.abstractmethod
-    def _escrow(self, settings: Settings) -> Escrow | None:
-        """Return the configured escrow, or None. Raises BadEscrow."""
 
     @property
     def _module(self) -> str:
@@ -86,15 +76,15 @@ class ModuleAction(ActionBase):
             result = self._run_with_default_escrow(options, settings, task_vars)
         else:
             result = self._execute(options, task_vars)
-        if cluster_id or finds_cluster_id or options.keys() & KEY_OPTIONS:
-            result.pop("invocation", None)  # since ansible-core 2.22 it contains the keys
+        if cluster_id or finds_cluster_id or "unlock_keys" in options:
+            result.pop("invocation", None)  # it contains the keys
         return result
 
     def _escrowed_call(self, settings: Settings, task_vars: t.Any, cluster_id: str = "") -> EscrowedCall:
         return EscrowedCall(
             self._module,
             functools.partial(self._execute, task_vars=task_vars),
-            self._escrow(settings),
+            escrow_of(self, settings),
             cluster_id,
             check=self._task.check_mode,
             is_async=bool(self._task.async_val),
@@ -138,7 +128,7 @@ class ModuleAction(ActionBase):
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
         wrap_async = self._task.async_val and not self._connection.has_native_async
         with pause_garbage_collection(), contextlib.ExitStack() as guards:
-            if any(options.get(option) for option in (*KEY_OPTIONS, "return_key")):
+            if options.get("unlock_keys") or options.get("return_key"):
                 guards.enter_context(ansible_internals.hide_raw_output(self))
             seconds = self._time_limit(options, task_vars)
             if seconds and not self._task.timeout and not self._task.async_val:

@@ -23,6 +23,14 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import escrow_refusal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import (
+    ESCROW,
+    REMOVED,
+    refuse_removed,
+    removed_names,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 SCHEMA = 1
@@ -31,7 +39,6 @@ TIMEOUT = 30
 #: The variables that select where the keys are stored.
 STORES = ("swarm_escrow_file", "swarm_escrow_program")
 
-_VAULT_ID = "unlock_key_escrow_vault_id"
 _KEY = re.compile(r"SWMKEY-1-[\w+/]*")
 _CLUSTER_ID = re.compile(r"[a-z0-9]{25}")
 _TIME = re.compile(r"\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z")
@@ -193,8 +200,6 @@ class ProgramStore:
 class Escrow:
     """The stored unlock keys of all swarms. No key is ever removed."""
 
-    stores_at_once = True  #: whether a key is safe when add() returns
-
     def __init__(self, store: Store, write_refusal: Refused | None = None) -> None:
         self._store = store
         self._write_refusal = write_refusal
@@ -277,33 +282,22 @@ def _with_retirement(
     return [dataclasses.replace(entry, retired=retired) if entry in selected else entry for entry in held]
 
 
-def escrow_of(
-    stores: t.Mapping[str, t.Any], vault_secrets: t.Sequence[tuple[str, t.Any]], file_refusal: Refused | None = None
-) -> Escrow | None:
-    """Return the escrow that these variables configure, or None. Raises BadEscrow if they configure two.
+def escrow_of(action: t.Any, settings: Settings) -> Escrow | None:
+    """Return the escrow of an action plugin's task, or None. A file that the controller would lose is read-only.
 
-    The vault secrets of the run are pairs of vault ID and secret. With file_refusal, a file is read-only.
+    Raises BadEscrow if two are configured, and Refused if a removed variable names one.
     """
-    store = only_store(stores, STORES)
-    if not store:
+    refuse_removed([name for name in removed_names(settings) if REMOVED[name].role == ESCROW], "find the escrow")
+    settings = settings.owner_of(*STORES)
+    file = settings.get("swarm_escrow_file")
+    program = settings.get("swarm_escrow_program")
+    if file and program:
+        raise BadEscrow("find the escrow", "both swarm_escrow_file and swarm_escrow_program are set", "Set one of them")
+    if program:
+        return Escrow(ProgramStore(Path(parse_path(program))))
+    if not file:
         return None
-    path = Path(parse_path(stores[store]))
-    if store == "swarm_escrow_program":
-        return Escrow(ProgramStore(path))
-    file = VaultFile(path, vault_secrets, str(stores.get(_VAULT_ID) or ""))
-    file.warn_if_missing()
-    return Escrow(file, file_refusal)
-
-
-def only_store(variables: t.Mapping[str, t.Any], names: t.Iterable[str]) -> str:
-    """Return which of these variables is set, or an empty string. Raises BadEscrow if several are."""
-    given = [name for name in names if variables.get(name)]
-    if len(given) > 1:
-        raise BadEscrow("find the escrow", f"both {given[0]} and {given[1]} are set", "Set one of them")
-    return given[0] if given else ""
-
-
-def escrow_variables(settings: Settings) -> dict[str, t.Any]:
-    """Return the variables of a task that escrow_of() needs."""
-    variables = {name: settings.template(settings.variables.get(name)) for name in ("swarm_escrow_program", _VAULT_ID)}
-    return {**variables, "swarm_escrow_file": settings.get("swarm_escrow_file")}
+    vault_id = str(settings.get("unlock_key_escrow_vault_id"))
+    store = VaultFile(Path(parse_path(file)), ansible_internals.vault_secrets(action), vault_id)
+    store.warn_if_missing()
+    return Escrow(store, escrow_refusal(settings))

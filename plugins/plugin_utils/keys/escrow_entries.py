@@ -15,15 +15,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import E
 _FIELDS = [field.name for field in dataclasses.fields(EscrowedKey)]
 
 
-def stored_entries(given: t.Sequence[t.Mapping[str, t.Any]]) -> list[EscrowedKey]:
-    """Parse what a store has returned. Raises BadEscrow if an entry is incomplete."""
-    for place, raw in enumerate(given, 1):
-        if not raw.get("created") or "retired" not in raw:
-            remedy = "The store must return each entry as it was written"
-            raise BadEscrow(f"read the escrow, entry {place} of {len(given)}", "it lacks created or retired", remedy)
-    return merge_entries([], given)
-
-
 def merge_entries(held: t.Iterable[EscrowedKey], additions: t.Sequence[t.Mapping[str, t.Any]]) -> list[EscrowedKey]:
     """Add entries, newest first. A known key keeps its earliest created, and its retired unless that is given."""
     merged = {(entry.cluster_id, entry.key): entry for entry in held}

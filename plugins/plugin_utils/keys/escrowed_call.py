@@ -5,25 +5,23 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.module_utils.secrets import register_secret
 from ansible.utils.display import Display
 
-from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     BadEscrow,
     Refused,
     SwarmError,
-    WrongKey,
     failure,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.state import kept_key, node_keys
+from ansible_collections.quorate.swarm.plugins.module_utils.state import kept_key
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow, EscrowedKey, without_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import KEY_OPTIONS, SHARED_OPTIONS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SHARED_OPTIONS
 
 #: As a cluster ID: the swarm is not known yet, so the keys of all swarms are tried.
 ANY_SWARM = "any"
@@ -62,7 +60,7 @@ class EscrowedCall:
             Display().warning(f"{error} Only the given unlock keys are tried.")
             return self.execute(options)
         options = self._with_keys(options, entries)
-        can_store = self.escrow.stores_at_once and self.cluster_id != ANY_SWARM and not self.is_async
+        can_store = self.cluster_id != ANY_SWARM and not self.is_async
         if self.module in _RECOVERING and entries and can_store:
             return self._run_and_escrow_recovered(options, self.escrow)
         return self.execute(options)
@@ -138,8 +136,6 @@ class EscrowedCall:
         key = result.pop("unlock_key", "")
         result = _masked(result)
         fingerprint = str(result.get("unlock_key_fingerprint") or result.get("previous_fingerprint"))
-        if key:
-            key = _given_key(options, fingerprint) or key  # a key that was given may be masked in the result
         if returns_key:
             result["unlock_key"] = key
         if key and not any(entry.fingerprint == fingerprint and not entry.retired for entry in entries):
@@ -151,16 +147,15 @@ class EscrowedCall:
                 result["msg"] += f" Only the swarm has the key {fingerprint}: run this again."
             else:
                 result["changed"] = result.get("changed") or not self.check
-                if options.get("keep_key_file") is False and self.escrow.stores_at_once and not self.check:
+                if options.get("keep_key_file") is False and not self.check:
                     self._discard_key_file_copy(options, key)
         return {**result, "escrow": encode([entry.shown() for entry in entries])}
 
     def _run_and_escrow_recovered(self, options: Json, escrow: Escrow) -> Json:
         """Run a module, and store the key that it has recovered, if any. A failed write must not stop a recovery."""
         result = self.execute({**options, "escrow_cluster_id": self.cluster_id})
-        recovered = result.pop(kept_key.RESULT_FIELD, "")
-        if recovered and not self.check:
-            key = node_keys.unlock_key_text(kept_key.from_result(recovered))
+        key = result.pop(kept_key.RESULT_FIELD, "")
+        if key and not self.check:
             register_secret(key)
             try:
                 escrow.add(self.cluster_id, [key], in_use=True)
@@ -193,13 +188,3 @@ def _read_only(options: Json) -> Json:
 def _masked(result: Json) -> Json:
     """Mask the keys in a result. Ansible includes the whole output of a module that was cut off."""
     return {name: without_keys(value) if isinstance(value, str) else value for name, value in result.items()}
-
-
-def _given_key(options: Json, fingerprint: str) -> str:
-    """Return the key with this fingerprint among the options of a module; empty if there is none."""
-    for option in KEY_OPTIONS:
-        for key in options.get(option, ()):
-            with contextlib.suppress(WrongKey):
-                if node_keys.fingerprint(node_keys.parse_unlock_key(key)) == fingerprint:
-                    return str(key)
-    return ""

@@ -154,7 +154,7 @@ def rotations_of(play: Play) -> list[Rotation]:
             rotation.problem = str(error)
     if play.has_result("before"):
         for rotation in rotations:
-            for step in (_record_initial_key, _record_change, _check_escrow_writes, _check_verification):
+            for step in (_record_initial_key, _record_change, _check_retirement, _check_verification):
                 if not rotation.problem:
                     rotation.problem = step(rotation, play.for_hosts(rotation.swarm.infos))
     return rotations
@@ -290,14 +290,11 @@ def _last_seen_key(rotation: Rotation, play: Play) -> str | None:
     return next((key for key in seen if key not in (rotation.previous, rotation.current)), rotation.current)
 
 
-def _check_escrow_writes(rotation: Rotation, play: Play) -> str:
-    """Check that the old keys were retired, and that the escrow's task file, if any, stored the last change."""
+def _check_retirement(rotation: Rotation, play: Play) -> str:
+    """Check that the old keys were retired."""
     retirement = play.outcomes("retired", EscrowResult).get(str(rotation.swarm.host))
     if retirement and retirement.cause:
         return f"{rotation.describe_change()}: {retirement.cause}"
-    for host, save in play.outcomes("unlock_key_escrow_saved", EscrowResult).items():
-        if host in rotation.swarm.infos and save.failed:
-            return f"{rotation.describe_change()}: {save.cause}"
     return ""
 
 

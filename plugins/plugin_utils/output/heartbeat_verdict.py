@@ -18,6 +18,8 @@ Variables = t.Mapping[str, t.Any]
 
 #: "finished" or "failed" on the hosts that have come to the end of the role; see send_heartbeat.yml.
 STATE = "__swarm_heartbeat_state"
+#: The results of the checks in enter.yml.
+_ENTRY_CHECKS = ("__swarm_entry", "__swarm_removed")
 
 
 class Registered(t.NamedTuple):
@@ -45,6 +47,10 @@ def failure_reason(operation: str, hosts: t.Mapping[str, Variables], active: t.C
     """
     names = OPERATIONS[operation]
     arrived = {host: known for host, known in hosts.items() if known.get(STATE)}
+    for known in arrived.values():
+        for name in _ENTRY_CHECKS:
+            if known.get(name, {}).get("failed"):
+                return str(message_of(known[name]))
     report = next(filter(None, (_current_report(names, known) for known in arrived.values())), None)
     if report and report["failures"]:
         return " ".join(report["failures"])

@@ -17,8 +17,6 @@ CHECKS_PASSED = "All checks passed."
 SOME_CHECKS_FAILED = "Some checks have FAILED."
 #: Key in the result of a task that fails only because the operation is not confirmed.
 CONFIRMATION_REQUIRED = "confirmation_required"
-#: Key in the result of a failed task: the numbers of the lines of its message that were printed as part of the report.
-ALREADY_PRINTED = "already_printed"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,7 +34,7 @@ def present(operation: str, plan: Plan, play: Play) -> Presentation:
     result = _result(operation, plan, play)
     heading = ""
     if plan.failures and plan.stats is None:
-        result = _failure(result["failures"], lines)
+        result = {"failed": True, "msg": "\n".join(result["failures"])}
     elif intent and play.check:
         heading = "Plan (check mode):"
     elif intent and play.needs_confirmation:
@@ -55,14 +53,6 @@ def present(operation: str, plan: Plan, play: Play) -> Presentation:
 def printable(text: str) -> str:
     """Replace what a host could use to write over the terminal: line breaks and other control characters."""
     return re.sub(r"[\x00-\x1f\x7f-\x9f]+", " ", text)
-
-
-def _failure(failures: list[str], lines: list[str]) -> Json:
-    result: Json = {"failed": True, "msg": "\n".join(failures)}
-    printed = [number for number, failure in enumerate(failures) if any(failure in line for line in lines)]
-    if printed:
-        result[ALREADY_PRINTED] = printed
-    return result
 
 
 def _result(operation: str, plan: Plan, play: Play) -> Json:

@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 
 
-def if_returned[T](outcome: Outcome[object], kind: type[T]) -> T | None:
+def if_returned[T](outcome: Outcome[t.Any], kind: type[T]) -> T | None:
     """Parse a result, or return None if the task ended without it. A successful task must match the type."""
     try:
         return outcome.read_as(kind)

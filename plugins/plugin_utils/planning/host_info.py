@@ -63,14 +63,12 @@ class HostInfo:
         outcome: How the task ended.
     """
 
-    OUTCOME: t.ClassVar[type[Outcome[t.Any]]] = Outcome
-
     def __init__(
         self, raw: t.Mapping[str, t.Any] | None = None, aliases: t.Iterable[str] = (), *, path: str = ""
     ) -> None:
         self.raw = raw or {}
         self.aliases = frozenset(aliases)
-        self.outcome: Outcome[SwarmInfo] = self.OUTCOME(SwarmInfo, self.raw, path)
+        self.outcome: Outcome[SwarmInfo] = Outcome(SwarmInfo, self.raw, path)
 
     @functools.cached_property
     def facts(self) -> SwarmInfo:

@@ -63,9 +63,6 @@ class Play:
     than whether any host changes a default.
     """
 
-    OUTCOME: t.ClassVar[type[Outcome[t.Any]]] = Outcome
-    HOST_INFO: t.ClassVar[type[HostInfo]] = HostInfo
-
     hosts: t.Sequence[str]  #: in inventory order
     groups: t.Mapping[str, t.Sequence[str]]  #: the inventory's groups, including hosts outside the play
     #: The role's variables without its prefix (backup_hosts is hosts), and the site's variables with their full names.
@@ -157,7 +154,7 @@ class Play:
         """Return a registered result for each host that did not skip the task."""
         if (name, kind) not in self._outcomes:
             self._outcomes[name, kind] = {
-                host: self.OUTCOME(kind, registered, f"{host}.{name}")
+                host: Outcome(kind, registered, f"{host}.{name}")
                 for host, registered in self._results(name).items()
                 if host not in self.dropped
             }
@@ -169,7 +166,7 @@ class Play:
         for candidate in registered if host is None else [host]:
             if registered.get(candidate, NO_ANSWER) != NO_ANSWER:
                 return self.outcomes(name, kind)[candidate]
-        return self.OUTCOME(kind, {}, name)
+        return Outcome(kind, {}, name)
 
     def required[T](self, name: str, kind: type[T]) -> T:
         """Return the result of a task with run_once that must have run, such as an earlier plan. Raises BadResult."""
@@ -186,7 +183,7 @@ class Play:
         """Return a registered result of swarm_info for each host that did not skip the task."""
         if name not in self._host_infos:
             self._host_infos[name] = {
-                host: self.HOST_INFO(raw, self._aliases_of(host), path=f"{host}.{name}")
+                host: HostInfo(raw, self._aliases_of(host), path=f"{host}.{name}")
                 for host, raw in self._results(name).items()
             }
         return self._host_infos[name]

@@ -86,7 +86,7 @@ class Attendance:
 
     @classmethod
     def of(cls, settings: Settings) -> Attendance:
-        """Compare the hosts' results of swarm_entry. A deprecated entry point has none, and counts every host."""
+        """Compare the hosts' results of swarm_entry. Outside a role there are none, and every host counts."""
         own = settings.variables.get(ENTRY, {})
         if own.get("role") not in settings.roles:
             return cls()

@@ -44,7 +44,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.pause_vi
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.selection_lines import selection_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import (
     suspect_warnings,
-    unreleased_warnings,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
@@ -408,7 +407,6 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *new.selection.notes,
         *new.comparison.notes,
         *suspect_warnings(point),
-        *unreleased_warnings(point),
         *new.image_notes(),
         *(note for result in results for note in result.notes),
         *_failed_during_pauses(play, new),

@@ -20,9 +20,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, failed
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.copy_archive import CopyArchiveOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner, Scope
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 
 PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 _ATTEMPTED = "copy an archive"
@@ -73,22 +72,6 @@ def report(play: Play) -> CopyReport:
         result.verdict.append(f"  Archive: {posixpath.basename(archives[host])}")
         result.verdict += [f"  {'FAILED' if copy.problem else 'ok':<6}  {copy.target}" for copy in copies]
     result.lines += map(failed, result.problems)
-    return result
-
-
-@PLANNER.phase(scope=Scope.DELEGATING_HOST)
-def delegated_plan(play: Play) -> CopyPlan:
-    """Plan for the entry point `copies`, which each host runs by itself."""
-    if not play.options_for(CopyArchiveOptions).archive:
-        raise Refused(_ATTEMPTED, "no archive is named", "Set copy_archive_archive")
-    return CopyPlan(copies=dict.fromkeys(play.hosts, copy_plan(play)))
-
-
-@PLANNER.phase(required=["__swarm_copies_taken", "__swarm_copies_made"], scope=Scope.DELEGATING_HOST)
-def delegated_report(play: Play) -> CopyReport:
-    """Report for the entry point `copies`."""
-    result = _report(play, dict.fromkeys(play.hosts, play.options_for(CopyArchiveOptions).archive))
-    result.lines = [*map(str, result.lines), *result.problems]  # it has no verdict, so every line is printed
     return result
 
 

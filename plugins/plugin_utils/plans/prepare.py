@@ -21,8 +21,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 
 PLANNER = Planner(settings=["copy", "fetch", "repository"], subject=EACH_SWARM)
-#: What Python 3.6 says about our modules, and what Ansible says about a Python that is too old for it.
-_OLD_PYTHON = ("future feature annotations is not defined", "requires a minimum of Python", "Ansible requires Python")
+#: What Python 3.6 says about Ansible's code, and what Ansible says about Python 3.7 and 3.8.
+_OLD_PYTHON = ("future feature annotations is not defined", "Ansible requires Python")
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -163,7 +163,7 @@ def report(play: Play) -> FilesReport:
     return result
 
 
-def _failures(outcome: Outcome[object], copy: Copy, host: str) -> list[str]:
+def _failures(outcome: Outcome[t.Any], copy: Copy, host: str) -> list[str]:
     failures = [f"{host}: {outcome.cause or 'the host did not answer'}."]
     if outcome.unreachable:
         failures.append(

@@ -15,6 +15,7 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.delegated_phases import add_delegated_phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import ROTATE_KEY, Rotation, rotations_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import (
@@ -123,7 +124,6 @@ def plan(play: Play) -> RotationPlan:
         "__rotate_unlock_key_copied",
         "__rotate_unlock_key_made",
         "__rotate_unlock_key_retired",
-        "__unlock_key_escrow_saved",
     ],
 )
 def change(play: Play) -> ChangePlan:
@@ -147,7 +147,7 @@ def change(play: Play) -> ChangePlan:
 
 @PLANNER.phase(
     required=["__rotate_unlock_key_info", "__rotate_unlock_key_before", "__rotate_unlock_key_copied"],
-    ignored=["__rotate_unlock_key_made", "__rotate_unlock_key_retired", "__unlock_key_escrow_saved"],
+    ignored=["__rotate_unlock_key_made", "__rotate_unlock_key_retired"],
 )
 def ready(play: Play) -> ReadyPlan:
     """Allow the change in each swarm whose managers all have the current key, and a copy of their key file."""
@@ -162,7 +162,7 @@ def ready(play: Play) -> ReadyPlan:
         "__rotate_unlock_key_made",
         "__rotate_unlock_key_proof",
     ],
-    ignored=["__rotate_unlock_key_retired", "__unlock_key_escrow_saved"],
+    ignored=["__rotate_unlock_key_retired"],
 )
 def retire(play: Play) -> RetirementPlan:
     """Retire the older keys of each swarm in which every manager has verified the current key."""
@@ -183,7 +183,6 @@ def retire(play: Play) -> RetirementPlan:
         "__rotate_unlock_key_proof",
         "__rotate_unlock_key_retired",
     ],
-    optional=["__unlock_key_escrow_saved"],
 )
 def report(play: Play) -> RotationReport:
     """Report the result for each swarm."""
@@ -216,6 +215,9 @@ def report(play: Play) -> RotationReport:
         verdict=[rotation.verdict(check=play.check) for rotation in rotations.values()],
         closing_warnings=[] if play.check else _left_to_do(play, list(rotations.values())),
     )
+
+
+add_delegated_phases(PLANNER)
 
 
 def _change_warning(rotation: Rotation) -> str:

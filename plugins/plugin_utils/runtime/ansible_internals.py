@@ -10,14 +10,12 @@ Modules cannot import controller code, so their two uses are in module_utils/ans
 from __future__ import annotations
 
 import contextlib
-import importlib
 import signal
 import subprocess
 import threading
 import traceback
 import typing as t
 
-from ansible import template as ansible_template
 from ansible.errors import AnsibleFileNotFound, AnsibleUndefinedVariable
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.connection import ConnectionBase
@@ -101,13 +99,6 @@ def vault_secrets(plugin: t.Any) -> list[t.Any]:
     return list(plugin._loader._vault.secrets or [])
 
 
-def untrusted(value: t.Any) -> t.Any:
-    """Keep the strings in a value from being rendered as templates. Since ansible-core 2.19 that is the default."""
-    if hasattr(ansible_template, "trust_as_template"):
-        return value
-    return importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)  # later releases deprecate it
-
-
 # -- tasks -------------------------------------------------------------------------------------------------------------
 
 
@@ -157,13 +148,6 @@ def nonlinear_strategy(plugin: t.Any) -> str:
     ancestors = strategy_loader.get(name, class_only=True).__mro__
     # Not issubclass(): Ansible loads a plugin again for each spelling of its name.
     return "" if any(ancestor.__module__.endswith(".strategy.linear") for ancestor in ancestors) else name
-
-
-def result_parts(result: t.Any) -> tuple[str, t.Any, t.Any]:
-    """Return the host name, task and values of a callback's result. They are public since ansible-core 2.19."""
-    if hasattr(result, "result"):
-        return result.host.get_name(), result.task, result.result
-    return result._host.get_name(), result._task, result._result
 
 
 # -- running modules ---------------------------------------------------------------------------------------------------

@@ -29,11 +29,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
     repository_in_use,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, POINTS, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of, escrow_variables
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import message_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import heartbeat_urls
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import refuse_removed, removed_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of, spec_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.unread_variables import (
@@ -80,7 +81,7 @@ class PreflightFindings:
 
 def given_settings(settings: Settings, role: str) -> dict[str, str]:
     """The fingerprints of the variables that a role reads, and that this run was given with -e."""
-    given = {settings.aliases.get(name, name) for name in settings.extra_vars} - {"swarm_unrelated_variables"}
+    given = set(settings.extra_vars) - {"swarm_unrelated_variables"}
     fingerprints = {}
     for name in sorted(given.intersection(_names_read_by(role))):
         try:
@@ -90,9 +91,7 @@ def given_settings(settings: Settings, role: str) -> dict[str, str]:
     return fingerprints
 
 
-def inspect(
-    settings: Settings, compared: t.Sequence[str], login: Json, vault_secrets: t.Sequence[t.Any]
-) -> PreflightFindings:
+def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login: Json) -> PreflightFindings:
     """Check the settings of the role that is about to run, if there is one. Nothing is written."""
     findings = PreflightFindings(settings.variables["inventory_hostname"])
     if login.get("failed") or login.get("unreachable"):
@@ -104,6 +103,7 @@ def inspect(
     of_caller = settings.variables.get("__preflight", {}).get("directories", ())
     findings.problem = describe_unread(settings, _names_read_by(role), [*project_directories(), *of_caller])
     try:
+        refuse_removed(removed_names(settings), f"run the role {role}")
         findings.fingerprints = {name: _fingerprint(_value(settings, name)) for name in compared}
         findings.overridden = list(given_settings(settings, role))
         values = {name: _value(settings, name) for name in _names_read_by(role)}
@@ -111,7 +111,7 @@ def inspect(
             Monitor.parse(values[heartbeat_urls.VARIABLE])
         for copy in values.get("swarm_copies") or ():
             parse_copy_entry(copy)
-        if escrow := escrow_of(escrow_variables(settings), vault_secrets):
+        if escrow := escrow_of(action, settings):
             escrow.entries()
         if (file := values.get("swarm_escrow_file")) and not os.path.exists(parse_path(file)):
             findings.missing_escrow = os.path.abspath(parse_path(file))

@@ -26,15 +26,18 @@ _HOSTS = re.compile(
     r"(, named_by='(?P<named_by>\w+)')?(, default='(?P<default>\w+)')?\)"
 )
 #: A message of Ansible, which ends before the excerpt of a file.
-_MESSAGE = re.compile(r"^(?:ERROR!|\[ERROR\]:|fatal:) .*(?:\n(?!\[|Origin:).+)*", re.MULTILINE)
+_MESSAGE = re.compile(r"^(?:\[ERROR\]:|fatal:) .*(?:\n(?!\[|Origin:).+)*", re.MULTILINE)
 _REMEDIES = {
     "failed to execute": "Set schedule_program to the absolute path of an ansible-playbook that this user can run",
+    "needs ansible-core": "Set schedule_program to the absolute path of that ansible-playbook",
     "playbook: .* could not be found": "Correct schedule_playbook, or install the collection for this user, or set "
     "ANSIBLE_COLLECTIONS_PATH in schedule_environment",
     "vault|decrypt": "Add --vault-password-file, with a file that this user can read, to schedule_arguments",
     "No inventory was parsed": "Check as this user that ansible-inventory can read schedule_inventory",
     "": "Correct the inventory, schedule_arguments or schedule_environment",
 }
+#: Characters; enough for all removed variables of a role with their replacements.
+_LONGEST_PROBLEM = 2500
 _LOGIN_REMEDY = "This user needs the host keys, an SSH key that works without an agent, and sudo without a prompt"
 
 
@@ -85,9 +88,6 @@ class ScheduleTrial:
             caller: The user of the scheduling run, if that is on the same host.
         """
         run = result.preflight or result.loading
-        if result.preflight and re.search(rf"{PREFLIGHT}\s+could\s+not\s+be\s+found", run.output):
-            unchecked = "Logins and settings were not checked, which needs quorate.swarm 1.1.0 for that user"
-            return [f"{self.user} can load {self.playbook} and the inventory. {unchecked}"]
         if run.rc != 0:
             error = _error_of(run)
             # An encrypted file of variables ends as "No inventory was parsed". Only a warning names the cause.
@@ -145,7 +145,7 @@ class ScheduleTrial:
         for host_findings in hosts:
             if host_findings.problem:
                 remedy = "A schedule reads its settings from the inventory and schedule_arguments"
-                raise self._refusal(f"{host_findings.host}: {excerpt(host_findings.problem)}", remedy)
+                raise self._refusal(f"{host_findings.host}: {excerpt(host_findings.problem, _LONGEST_PROBLEM)}", remedy)
 
     def _refusal(self, cause: str, remedy: str, exact_remedy: str = "") -> Refused:
         unchanged = "No schedule was changed. To skip the trial, add -e schedule_trial=false"

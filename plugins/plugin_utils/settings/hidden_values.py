@@ -21,21 +21,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansib
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings, is_unanswered
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
+    INCLUDED_ROLES,
     options_of,
     spec_of,
 )
 
-#: For each role, the roles with a playbook that it includes.
-INCLUDED_ROLES = {
-    "drain_managers": ("move_data",),
-    "maintain": ("backup", "health", "move_data", "rebalance"),
-    "rebalance": ("move_data",),
-    "remove_node": ("move_data",),
-    "renew_trust": ("backup",),
-    "repair": ("backup", "rejoin_manager"),
-    "report": ("health",),
-    "restore": ("rotate_unlock_key",),
-}
 #: The default of any other option may widen a change: an empty drain_managers_nodes means all managers.
 _HARMLESS_DEFAULTS = ("backup_", "health_", "history_", "list_backups_", "report_", "verify_backup_")
 _WAY_OUT = "If the variable is your own, add its name to swarm_unrelated_variables."

@@ -15,7 +15,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import escrow_refusal
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import INDIRECT_INPUTS, Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE
 
 _WORD = re.compile(r"[A-Za-z_]\w*")
@@ -64,7 +64,7 @@ class SettingsReader:
     def read(self, settings: Settings, inventory: t.Container[str]) -> HostSettings:
         """Return the settings of a host. `inventory` has the names of its inventory variables."""
         variables = settings.variables
-        common = (self._fingerprint(self._planning.indirect_inputs, variables), repr(settings.captured))
+        common = (self._fingerprint(INDIRECT_INPUTS, variables), repr(settings.captured))
         values = {}
         errors = {}
         for name in self._specs:

@@ -8,13 +8,12 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.argspec import register_secret
+from ansible.module_utils.secrets import register_secret
+
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import secret_parts, split_unlock_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings, is_set
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of, spec_of
 
-#: The options that hold unlock keys.
-KEY_OPTIONS = ("unlock_keys", "known_keys")
 #: A path, or the name of an object.
 _SETTING = re.compile(r"\b(?P<verb>[Ss]et) (?P<name>\w+_\w+)(?: to true|=true)?(?![\w=]| to false| or )")
 _USERS_TEXT = r"(?<![^\s=])[^\s=/]*/\S*|\b(?:volume|service|container|stack|network) \w+"
@@ -73,11 +72,12 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
             value = settings.get(variable)
             if is_set(value):
                 options[option] = value
-    for option in options.keys() & KEY_OPTIONS:
-        for secret in secret_parts(options[option]):
+    if "unlock_keys" in options:
+        keys = options["unlock_keys"]
+        for secret in secret_parts(keys):
             register_secret(secret)
-        if not isinstance(options[option], dict):  # Ansible refuses that, and names the option
-            options[option] = split_unlock_keys(options[option])
+        if not isinstance(keys, dict):  # Ansible refuses that, and names the option
+            options["unlock_keys"] = split_unlock_keys(keys)
     return options
 
 

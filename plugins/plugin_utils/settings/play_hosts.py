@@ -10,6 +10,7 @@ import functools
 import re
 import typing as t
 
+from ansible.errors import AnsibleTemplatePluginError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
@@ -18,7 +19,7 @@ from ansible.vars.manager import VariableManager
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.host_patterns import inventory_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import LookupFailed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import removed_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _MANAGERS = "swarm_managers_group"
@@ -28,7 +29,7 @@ _NAMES_SHOWN = 20
 
 @dataclasses.dataclass
 class HostChoice:
-    """Builds a host pattern before the play starts. Raises LookupFailed instead of one that matches nothing."""
+    """Builds a host pattern before the play starts. Raises AnsibleTemplatePluginError instead of one that matches nothing."""
 
     settings: Settings
     loader: DataLoader
@@ -37,8 +38,12 @@ class HostChoice:
         """Return the pattern for the managers, and for the workers if they are wanted and exist."""
         pattern = self._group(_MANAGERS, self._groups["all"])
         managers = self._matching(pattern)
+        # A removed variable may name the group that is meant. The role refuses it, and tells the monitor.
+        suspects = self._subject if managers else self._groups["all"]
+        if outdated := [host for host in suspects if removed_names(self._settings_of(host))]:
+            return self._within_limit(",".join(outdated))
         if not managers:
-            raise LookupFailed(
+            raise AnsibleTemplatePluginError(
                 f"No hosts matched: the managers' group '{pattern}' is missing or empty. {self._describe_groups()} "
                 f"Put the managers in that group, or name theirs with -e {_MANAGERS}=GROUP. "
                 "For a one-node swarm without an inventory, use -i HOST, (with the comma)."
@@ -58,7 +63,7 @@ class HostChoice:
         pattern = _as_pattern(self.settings.get(variable) or default or self.settings.single_host)
         if not self._matching(pattern):
             cause = f"{variable} is '{pattern}', which matches no host" if pattern else f"{variable} is not set"
-            raise LookupFailed(
+            raise AnsibleTemplatePluginError(
                 f"No hosts matched: {cause}. {self._describe_groups()} Hosts found: {_listed(self._groups['all'])}. "
                 f"Choose one with -e {variable}=HOST."
             )
@@ -67,6 +72,12 @@ class HostChoice:
     @functools.cached_property
     def _groups(self) -> dict[str, list[str]]:
         return {name: list(hosts) for name, hosts in self.settings.variables["groups"].items()}
+
+    @functools.cached_property
+    def _subject(self) -> list[str]:
+        """The host that the operation is about, such as restore_host, if there is one."""
+        host = self.settings.get(f"{self.settings.roles[0]}_host")
+        return [host] if host in self._groups["all"] else []
 
     @functools.cached_property
     def _matcher(self) -> InventoryManager:
@@ -84,7 +95,7 @@ class HostChoice:
         if limit:
             self._matcher.subset(limit)
             if not self._matcher.get_hosts(pattern):
-                raise LookupFailed(
+                raise AnsibleTemplatePluginError(
                     f"No hosts matched: --limit '{limit}' excludes all hosts of this playbook "
                     f"({_listed(self._matching(pattern))}). {self._describe_groups()} Change or remove --limit."
                 )
@@ -98,8 +109,7 @@ class HostChoice:
         group = _as_pattern(self.settings.get(variable))
         if self.settings.is_given(variable):
             return group
-        subject = self.settings.get(f"{self.settings.roles[0]}_host")
-        if subject in self._groups["all"] and (named := self._named_in_inventory(variable, [subject])):
+        if named := self._named_in_inventory(variable, self._subject):
             return named
         if self._matching(group):
             return group
@@ -108,17 +118,20 @@ class HostChoice:
     def _named_in_inventory(self, variable: str, hosts: t.Sequence[str]) -> str:
         named = set()
         for host in hosts:
-            variables = self._variables_of(host)
-            template = Templar(loader=self.loader, variables=variables).template
-            settings = dataclasses.replace(self.settings, variables=variables, template=template)
+            settings = self._settings_of(host)
             if settings.is_given(variable):
                 named.add(_as_pattern(settings.get(variable)))
         if len(named) > 1:
-            raise LookupFailed(
+            raise AnsibleTemplatePluginError(
                 f"The inventory sets {variable} to several groups: {_listed(sorted(named))}. "
                 f"Choose one with -e {variable}=GROUP."
             )
         return named.pop() if named else ""
+
+    def _settings_of(self, host: str) -> Settings:
+        variables = self._variables_of(host)
+        template = Templar(loader=self.loader, variables=variables).template
+        return dataclasses.replace(self.settings, variables=variables, template=template)
 
     @functools.cached_property
     def _variables_of(self) -> t.Callable[[str], t.Any]:

@@ -47,6 +47,8 @@ _ENGINE_VARIABLES = ("swarm_engine_service", "swarm_state_directory")
 _CONTROLLER_PATHS = frozenset({"history_file", "swarm_archive_age_identity", "swarm_escrow_file"})
 #: Paths that are on the controller if another variable says localhost.
 _PATH_HOSTS = {"report_directory": "report_host", "swarm_metrics_directory": "swarm_metrics_host"}
+#: The variables that can change the value of others.
+INDIRECT_INPUTS = tuple(_PATH_HOSTS.values())
 #: The lists that a recovery point and its sheet carry, because the inventory may be lost with the swarm.
 DECLARATIONS = ("swarm_disposable_volumes", "swarm_shared_volumes", "swarm_accepted_findings")
 #: The roles that apply them, each with the variable in which it registers its point.
@@ -61,7 +63,7 @@ def is_set(value: t.Any) -> bool:
 
 
 def is_unanswered(name: str, value: t.Any) -> bool:
-    """Whether a value stands for the default. An empty survey answer is "", and None since ansible-core 2.19."""
+    """Whether a value stands for the default. An empty survey answer is "", and None if a template yields nothing."""
     if value != "":
         return value is None
     spec = spec_of(name)
@@ -84,10 +86,7 @@ def _unreadable(name: str, error: AnsibleError, *, is_secret: bool) -> AnsibleEr
 
 @dataclasses.dataclass
 class Settings:
-    """The variables of one task. Nothing is stored, so nothing leaks into a later role.
-
-    Action and lookup plugins create the subclass CompatSettings, which also reads deprecated names.
-    """
+    """The variables of one task. Nothing is stored, so nothing leaks into a later role."""
 
     variables: t.Mapping[str, t.Any]
     template: t.Callable[[t.Any], t.Any]
@@ -113,11 +112,6 @@ class Settings:
         )
 
     @property
-    def aliases(self) -> t.Mapping[str, str]:
-        """The other names that this task accepts, each with the variable that it sets."""
-        return {}
-
-    @property
     def single_host(self) -> str:
         """The only host, if it was given as "-i HOST," instead of an inventory; else empty."""
         sources = self.variables.get("ansible_inventory_sources") or ()
@@ -128,14 +122,9 @@ class Settings:
 
     @property
     def run(self) -> str:
-        """The ID of this use of the outermost role; empty in a deprecated entry point."""
+        """The ID of this use of the outermost role; empty before its entry."""
         entry = self.variables.get(ENTRY, {})
         return str(entry["run"]) if entry.get("role") in self.roles else ""
-
-    @functools.cached_property
-    def indirect_inputs(self) -> list[str]:
-        """The variables that can change the value of others."""
-        return [*self.aliases, *_PATH_HOSTS.values(), "swarm_unrelated_variables"]
 
     @functools.cached_property
     def borrowed(self) -> dict[str, t.Mapping[str, t.Any]]:
@@ -240,7 +229,7 @@ class Settings:
         try:
             return self.template(self.variables[name]) if name in self.variables else None
         except AnsibleError as error:
-            raise _unreadable(name, error, is_secret=self.aliases.get(name, name) in WITH_SECRETS) from None
+            raise _unreadable(name, error, is_secret=name in WITH_SECRETS) from None
 
     def _parsed(self, name: str, value: t.Any) -> t.Any:
         if name in ("swarm_archive", "history_compared_with") and unquoted(value).lower() == "latest":

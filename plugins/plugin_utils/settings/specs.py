@@ -14,6 +14,16 @@ from ansible.module_utils.common.yaml import yaml_load
 ROLES = Path(__file__).parents[3] / "roles"
 #: The role with the settings that all operations share.
 SHARED_ROLE = "swarm"
+#: For each role, the roles with a playbook that it includes.
+INCLUDED_ROLES = {
+    "drain_managers": ("move_data",),
+    "maintain": ("backup", "health", "move_data", "rebalance"),
+    "rebalance": ("move_data",),
+    "remove_node": ("move_data",),
+    "renew_trust": ("backup",),
+    "repair": ("backup", "rejoin_manager"),
+    "report": ("health",),
+}
 #: Variables of a host that say how its swarm knows it, or what it should be there.
 HOST_VARIABLES = frozenset(
     "ansible_host health_reboot_command swarm_advertise_address swarm_availability swarm_labels swarm_zone "
@@ -28,7 +38,8 @@ def _entry_points(role: str) -> dict[str, t.Any]:
 
 
 @functools.cache
-def _documented_options(role: str, *entry_points: str) -> dict[str, t.Any]:
+def options_of(role: str, *entry_points: str) -> dict[str, t.Any]:
+    """Return the specification of a role's variables; by default of all entry points."""
     return {
         name: option
         for entry_point in entry_points or _entry_points(role)
@@ -36,35 +47,12 @@ def _documented_options(role: str, *entry_points: str) -> dict[str, t.Any]:
     }
 
 
-def _is_deprecated(option: t.Mapping[str, t.Any]) -> bool:
-    """The argument specification of a role has no field for this, so the description starts with the word."""
-    description = option["description"]
-    first_paragraph = description if isinstance(description, str) else description[0]
-    return bool(first_paragraph.startswith("Deprecated"))
-
-
-def _roles_for(name: str) -> list[str]:
-    """The roles that may document a variable: its name starts with theirs."""
-    return [role.name for role in ROLES.iterdir() if f"{name}_".startswith(f"{role.name}_")]
-
-
-@functools.cache
-def options_of(role: str, *entry_points: str) -> dict[str, t.Any]:
-    """Return the specification of a role's variables, without the deprecated ones; by default of all entry points."""
-    return {
-        name: option for name, option in _documented_options(role, *entry_points).items() if not _is_deprecated(option)
-    }
-
-
 @functools.cache
 def spec_of(name: str) -> dict[str, t.Any]:
-    """Return the specification of a variable, which is empty if it is deprecated or no role documents it."""
-    for role in _roles_for(name):
+    """Return the specification of a variable, which is empty if no role documents it."""
+    # The name of a variable starts with that of its role, except for one of the shared role.
+    roles = [role.name for role in ROLES.iterdir() if f"{name}_".startswith(f"{role.name}_")]
+    for role in (*roles, SHARED_ROLE):
         if name in options_of(role):
             return dict(options_of(role)[name])
     return {}
-
-
-def is_documented(name: str) -> bool:
-    """Whether a role documents the variable, even as deprecated."""
-    return any(name in _documented_options(role) for role in _roles_for(name))

@@ -12,18 +12,18 @@ import shlex
 import typing as t
 
 from ansible import context
+from ansible.errors import AnsibleTemplatePluginError
 from ansible.module_utils.common.validation import check_type_dict
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.plugin_errors import LookupFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.near_miss import is_near_miss
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import REMOVED
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,
     ROLES,
     SHARED_ROLE,
-    is_documented,
     options_of,
     spec_of,
 )
@@ -33,10 +33,10 @@ _HOST_OF_PLAYBOOK = ("copy_archive", "schedule", "verify_backup")
 
 
 def check_extra_vars(settings: Settings) -> None:
-    """Raise LookupFailed if a variable given with -e is misspelt, was cut off at a space, or loses entries."""
+    """Raise AnsibleTemplatePluginError if a variable given with -e is misspelt, was cut off at a space, or loses entries."""
     if "_raw_params" in settings.extra_vars:
         # The words are not shown: they may be an unlock key or a password.
-        raise LookupFailed(
+        raise AnsibleTemplatePluginError(
             "An -e argument contains words that belong to no variable, because Ansible ends a value at the first space. "
             "Quote the value inside the argument: -e \"NAME='first, second'\"."
         )
@@ -44,7 +44,7 @@ def check_extra_vars(settings: Settings) -> None:
     if "swarm_data_points" in settings.extra_vars:
         problems += _replaced_points(context.CLIARGS.get("extra_vars") or ())
     if problems:
-        raise LookupFailed(" ".join(problems))
+        raise AnsibleTemplatePluginError(" ".join(problems))
 
 
 def _replaced_points(arguments: t.Iterable[str]) -> list[str]:
@@ -109,28 +109,26 @@ def _is_intended(settings: Settings, name: str) -> bool:
     return any(reference.search(str(value)) for value in values if isinstance(value, (str, list, dict)))
 
 
-def suggestion(name: str, known: t.Mapping[str, str]) -> str:
-    """Return the variable that was probably meant; empty if the name is right or unrelated. See accepted_names()."""
+def suggestion(name: str, known: t.Collection[str]) -> str:
+    """Return the known variable that was probably meant; empty if the name is right or unrelated."""
     if name in known or name.startswith(("_", "ansible_")):
         return ""
-    # Short aliases are too generic to compare with: backup_directories belongs to other roles.
-    candidates = (candidate for candidate, new in known.items() if candidate == new or candidate.count("_") > 1)
-    meant = next((known[candidate] for candidate in candidates if is_near_miss(name, candidate)), "")
+    meant = next((candidate for candidate in known if is_near_miss(name, candidate)), "")
     return meant if meant and not _is_ours(name) else ""
 
 
-def accepted_names(settings: Settings) -> dict[str, str]:
-    """Return each name that the running roles accept, with the name to recommend for it."""
+def accepted_names(settings: Settings) -> list[str]:
+    """Return the variables that the running roles accept."""
     roles = settings.roles
     names = [name for role in (*roles, SHARED_ROLE) for name in options_of(role)]
     names += [name for name in sorted(HOST_VARIABLES) if name.startswith("swarm_")]
     names += [f"{role}_host" for role in roles if role in _HOST_OF_PLAYBOOK]
-    return {**{name: name for name in names}, **settings.aliases}
+    return names
 
 
 def _is_ours(name: str) -> bool:
-    """Whether another role documents the variable, or sets it, such as backup_result."""
-    if is_documented(name):
+    """Whether another role documents the variable or sets it, such as backup_result, or it has been removed."""
+    if spec_of(name) or name in REMOVED:
         return True
     definition = re.compile(rf"^ +({re.escape(name)}:|register: {re.escape(name)}$)", re.MULTILINE)
     return any(definition.search(path.read_text(encoding="utf-8")) for path in ROLES.glob("*/tasks/*.yml"))

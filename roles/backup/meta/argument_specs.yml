@@ -8,38 +8,6 @@ argument_specs:
       - Run the role on all managers of all swarms in one play, without C(serial).
       - If a backup fails, the play fails after the other swarms have been backed up.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      backup_collect_keep:
-        description: Deprecated. Use C(swarm_copies) instead.
-        type: raw
-      backup_collect_to:
-        description: Deprecated. Use C(swarm_copies) instead.
-        type: raw
-      backup_copies:
-        description: Deprecated. Use C(swarm_copies) instead.
-        type: raw
-      backup_dead_man_timeout:
-        description: Deprecated. Use C(swarm_dead_man_timeout) instead.
-        type: raw
-      backup_directory:
-        description: Deprecated. Use C(swarm_backup_directory) instead.
-        type: raw
-      backup_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      backup_metrics_directory:
-        description: Deprecated. Use C(swarm_metrics_directory) instead.
-        type: raw
-      backup_metrics_host:
-        description: Deprecated. Use C(swarm_metrics_host) instead.
-        type: raw
-      backup_service_name:
-        description: Deprecated. Use C(swarm_engine_service) instead.
-        type: raw
-      backup_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      # End of the deprecated names
       backup_hosts:
         description:
           - Inventory hosts to back up. In a swarm with none of these hosts, a manager is selected automatically.

@@ -1,9 +1,9 @@
 ---
-- name: Check the play and the options
-  ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
-
 - name: Run the steps, and report their outcome
   block:
+    - name: Check the play and the options
+      ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+
     - name: Run the steps
       ansible.builtin.import_tasks: steps.yml
 
@@ -13,7 +13,6 @@
       when: lookup('quorate.swarm.heartbeat_wanted')
       run_once: "{{ not lookup('quorate.swarm.heartbeat_wanted') }}" # one host skips this for all
   always:
-    # After a task with run_once has failed, ansible-core 2.16 would not run an import or a block here.
     - name: Report to swarm_heartbeat_url
       ansible.builtin.include_tasks: ../../swarm/tasks/send_heartbeat.yml
       when: lookup('quorate.swarm.heartbeat_wanted')

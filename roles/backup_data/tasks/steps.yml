@@ -1,7 +1,4 @@
 ---
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 - name: List the services, and the volumes of every node
   quorate.swarm.swarm_info:
     gather: [nodes, identity, workloads, data, applications, overlay, engine_setup]

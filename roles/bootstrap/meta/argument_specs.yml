@@ -8,26 +8,6 @@ argument_specs:
       - Adds missing hosts to an existing swarm. Never removes or demotes a node. A second run changes nothing.
       - Run it on all managers and workers in one play.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      bootstrap_allow_leased_addresses:
-        description: Deprecated. Use C(swarm_accepted_findings) instead.
-        type: raw
-      bootstrap_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      bootstrap_service_name:
-        description: Deprecated. Use C(swarm_engine_service) instead.
-        type: raw
-      bootstrap_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      bootstrap_workers_group:
-        description: Deprecated. Use C(swarm_workers_group) instead.
-        type: raw
-      bootstrap_zone_label:
-        description: Deprecated. Use C(swarm_zone_label) instead.
-        type: raw
-      # End of the deprecated names
       bootstrap_manager_count:
         description:
           - Number of managers, or V(0) for those in the inventory. If the inventory has fewer managers, workers are

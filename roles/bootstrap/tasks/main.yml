@@ -30,21 +30,11 @@
       delegate_to: "{{ __bootstrap_plan.first.host | default(inventory_hostname) }}"
       run_once: true
 
-    - name: Load the keys of an escrow task file
-      ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-      when: lookup('quorate.swarm.setting', 'bootstrap_autolock') | bool
-
     - name: Store the unlock key in the escrow
       quorate.swarm.swarm_unlock_key:
         escrow_cluster_id: "{{ __bootstrap_created.cluster_id }}"
       delegate_to: "{{ __bootstrap_plan.first.host | default(inventory_hostname) }}"
       run_once: true
-      when: lookup('quorate.swarm.setting', 'bootstrap_autolock') | bool
-
-    - name: Save the key with an escrow task file
-      ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-      vars:
-        __unlock_key_escrow_step: save
       when: lookup('quorate.swarm.setting', 'bootstrap_autolock') | bool
 
     - name: Join the other managers

@@ -7,20 +7,6 @@ argument_specs:
         not reconnect, and removes the node entries of lost managers.
       - Run it on all managers and workers in one play. A second run only completes the remaining steps.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      bring_nodes_back_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      bring_nodes_back_service_name:
-        description: Deprecated. Use C(swarm_engine_service) instead.
-        type: raw
-      bring_nodes_back_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      bring_nodes_back_workers_group:
-        description: Deprecated. Use C(swarm_workers_group) instead.
-        type: raw
-      # End of the deprecated names
       bring_nodes_back_host:
         description: A manager of the target swarm, if the inventory has several swarms.
         type: str

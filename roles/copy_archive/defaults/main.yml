@@ -1,3 +1,2 @@
 --- # written from meta/argument_specs.yml by make generate
 copy_archive_archive: ""
-copy_archive_checksum: ""

@@ -8,14 +8,6 @@ argument_specs:
       - Refuses, before any change, if a service cannot run without these managers or would leave its local data behind.
       - Run it on all managers in one play. Standalone containers are reported but not moved.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      drain_managers_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      drain_managers_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      # End of the deprecated names
       drain_managers_nodes:
         description: Managers to drain, by default all. Name them as inventory hosts, node IDs or host names.
         type: list

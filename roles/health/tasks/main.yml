@@ -2,9 +2,6 @@
 - name: Check the play and the options
   ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
 
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 - name: Decide whether to list the volumes too
   quorate.swarm.swarm_plan:
     operation: health

@@ -36,7 +36,6 @@
   failed_when: false # a failure becomes a finding
   when: inventory_hostname in __health_plan.escrow
 
-# A templated run_once is safe only on an include: ansible-core 2.16 would register one host's result on all hosts.
 - name: Run the diagnosis
   ansible.builtin.include_tasks: diagnose.yml
   when: __health_plan.diagnose | length > 0

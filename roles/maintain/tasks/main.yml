@@ -2,9 +2,6 @@
 - name: Check the play and the options
   ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
 
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 - name: Validate maintain_tasks # first, because even skipped tasks overwrite the variables that they register
   any_errors_fatal: true
   when: lookup('quorate.swarm.setting', 'maintain_tasks') | length > 0
@@ -18,11 +15,6 @@
     - name: Check that the notified handlers exist
       quorate.swarm.swarm_handlers:
         tasks_file: "{{ lookup('quorate.swarm.setting', 'maintain_tasks') | realpath }}"
-
-    - name: Stop if that has failed on any host
-      ansible.builtin.import_tasks: ../../swarm/tasks/stop_all.yml
-      vars: # noqa var-naming[no-role-prefix]
-        __swarm_needed_hosts: "{{ ansible_play_hosts_all | reject('in', __swarm_entry.dropped | default([])) | list }}"
 
 - name: Check the health of every swarm
   ansible.builtin.include_role:
@@ -56,11 +48,6 @@
   when:
     - inventory_hostname in __maintain_plan.nodes
     - not (lookup('quorate.swarm.setting', 'maintain_confirmed') | bool or ansible_check_mode)
-
-- name: Stop if that has failed on any host
-  ansible.builtin.import_tasks: ../../swarm/tasks/stop_all.yml
-  vars: # noqa var-naming[no-role-prefix]
-    __swarm_needed_hosts: "{{ __maintain_plan.nodes | list }}"
 
 - name: Resume the nodes that an earlier run left in maintenance
   ansible.builtin.include_tasks: round.yml

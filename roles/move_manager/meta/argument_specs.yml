@@ -9,29 +9,6 @@ argument_specs:
         ID, and its workers are pointed at the new address.
       - Run it on all managers and workers in one play. A second run changes nothing, or resumes an interrupted move.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      move_manager_host:
-        description: Deprecated. Use C(move_manager_hosts) instead.
-        type: raw
-      move_manager_interface:
-        description: Deprecated. Use C(swarm_interface) instead.
-        type: raw
-      move_manager_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      move_manager_prefix:
-        description: Deprecated. Use C(swarm_interface) instead.
-        type: raw
-      move_manager_service_name:
-        description: Deprecated. Use C(swarm_engine_service) instead.
-        type: raw
-      move_manager_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      move_manager_workers_group:
-        description: Deprecated. Use C(swarm_workers_group) instead.
-        type: raw
-      # End of the deprecated names
       move_manager_hosts:
         description:
           - Hosts to move, by default all managers whose host has lost their raft address. An address that was added

@@ -35,9 +35,6 @@
 - name: Prepare the move of a swarm's only manager
   when: __move_manager_chosen.alone | length > 0
   block:
-    - name: Load the keys of an escrow task file
-      ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
     - name: Locate the application data
       ansible.builtin.include_role:
         name: quorate.swarm.swarm

@@ -8,17 +8,6 @@ argument_specs:
         O(rebalance_services=*).
       - Stops in a swarm at the first update that fails, reports, and fails.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      rebalance_all:
-        description: Deprecated. Use C(rebalance_services) instead.
-        type: raw
-      rebalance_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      rebalance_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      # End of the deprecated names
       rebalance_services:
         description:
           - Services to rebalance, by name or ID, with V(*) as a wildcard. V(*) alone selects all. They must exist in

@@ -10,27 +10,6 @@ argument_specs:
       - Without O(recover_quorum_confirmed=true), it only prints the plan. A second run only completes the remaining
         steps.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      recover_quorum_dead_man_timeout:
-        description: Deprecated. Use C(swarm_dead_man_timeout) instead.
-        type: raw
-      recover_quorum_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      recover_quorum_service_name:
-        description: Deprecated. Use C(swarm_engine_service) instead.
-        type: raw
-      recover_quorum_unlock_key:
-        description: Deprecated. Use C(swarm_unlock_keys) instead.
-        type: raw
-        no_log: true
-      recover_quorum_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      recover_quorum_workers_group:
-        description: Deprecated. Use C(swarm_workers_group) instead.
-        type: raw
-      # End of the deprecated names
       recover_quorum_lost_managers:
         description:
           - Managers that are permanently lost, and powered off or wiped.

@@ -8,17 +8,6 @@ argument_specs:
       - Run it on all managers in one play. Without O(rejoin_manager_confirmed=true), it only shows the plan.
       - A second run changes nothing, or resumes an interrupted rejoin.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      rejoin_manager_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      rejoin_manager_service_name:
-        description: Deprecated. Use C(swarm_engine_service) instead.
-        type: raw
-      rejoin_manager_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      # End of the deprecated names
       rejoin_manager_host:
         description: The inventory host of the manager.
         type: str

@@ -8,20 +8,6 @@ argument_specs:
       - Run it on all managers and workers in one play. Without O(remove_node_confirmed=true), it only shows the plan. A
         second run changes nothing.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      remove_node_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      remove_node_service_name:
-        description: Deprecated. Use C(swarm_engine_service) instead.
-        type: raw
-      remove_node_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      remove_node_workers_group:
-        description: Deprecated. Use C(swarm_workers_group) instead.
-        type: raw
-      # End of the deprecated names
       remove_node_node:
         description: The node, as inventory host, node ID or unique host name.
         type: str

@@ -10,9 +10,6 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the plan refuses to start without every host
 
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 - name: Check that the unlock key can be rotated, and stored in the escrow
   quorate.swarm.swarm_unlock_key:
     rotate: true

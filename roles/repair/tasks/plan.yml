@@ -1,7 +1,4 @@
 ---
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 - name: Inspect every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, volumes, applications, overlay]

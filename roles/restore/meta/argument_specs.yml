@@ -11,48 +11,6 @@ argument_specs:
       - Without O(restore_confirmed=true), it only runs the checks and prints the plan. A second run only completes the
         remaining steps.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      restore_age_identity:
-        description: Deprecated. Use C(swarm_archive_age_identity) instead.
-        type: raw
-      restore_archive:
-        description: Deprecated. Use C(swarm_archive) instead.
-        type: raw
-      restore_archive_on:
-        description: Deprecated. Use C(swarm_archive_on) instead.
-        type: raw
-      restore_dead_man_timeout:
-        description: Deprecated. Use C(swarm_dead_man_timeout) instead.
-        type: raw
-      restore_expect:
-        description: Deprecated. Use C(swarm_expect) instead.
-        type: raw
-      restore_interface:
-        description: Deprecated. Use C(swarm_interface) instead.
-        type: raw
-      restore_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      restore_prefix:
-        description: Deprecated. Use C(swarm_interface) instead.
-        type: raw
-      restore_restic:
-        description: Deprecated. Use C(swarm_archive_restic) instead.
-        type: raw
-      restore_service_name:
-        description: Deprecated. Use C(swarm_engine_service) instead.
-        type: raw
-      restore_unlock_key:
-        description: Deprecated. Use C(swarm_unlock_keys) instead.
-        type: raw
-        no_log: true
-      restore_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      restore_workers_group:
-        description: Deprecated. Use C(swarm_workers_group) instead.
-        type: raw
-      # End of the deprecated names
       restore_host:
         description:
           - The host that becomes the first manager. By default it is the only host of the play, or the one that

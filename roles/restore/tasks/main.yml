@@ -67,11 +67,6 @@
   ansible.builtin.include_tasks: identify.yml
   when: inventory_hostname == __restore_source.reader
 
-- name: Stop if that has failed on any host
-  ansible.builtin.import_tasks: ../../swarm/tasks/stop_all.yml
-  vars: # noqa var-naming[no-role-prefix]
-    __swarm_needed_hosts: "{{ [__restore_source.reader] | select | list }}"
-
 - name: Check the options
   quorate.swarm.swarm_plan:
     operation: restore
@@ -178,9 +173,9 @@
 
 - name: Rotate the archived unlock key by delegation
   ansible.builtin.include_role:
-    name: quorate.swarm.rotate_unlock_key
-    tasks_from: delegated
-  vars:
+    name: quorate.swarm.swarm
+    tasks_from: delegated/rotate.yml
+  vars: # noqa var-naming[no-role-prefix] -- likewise
     __rotate_unlock_key_only_fixed: "{{ __restore_plan.rotate }}"
   when:
     - __restore_report.rotate | default(false)

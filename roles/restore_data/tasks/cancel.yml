@@ -18,11 +18,6 @@
       any_errors_fatal: true
       when: inventory_hostname in __restore_data_begin.steps
 
-    - name: Stop if that has failed on any host
-      ansible.builtin.import_tasks: ../../swarm/tasks/stop_all.yml
-      vars: # noqa var-naming[no-role-prefix]
-        __swarm_needed_hosts: "{{ __restore_data_begin.steps | list }}"
-
     - name: Record the nodes on which the stopped services will start
       quorate.swarm.swarm_data_services:
         state: stopped

@@ -10,15 +10,7 @@ argument_specs:
       - Run it on all managers of all swarms in one play without C(serial). It needs an escrow, see
         P(quorate.swarm.swarm#role).
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      rotate_unlock_key_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      rotate_unlock_key_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      # End of the deprecated names
-      rotate_unlock_key_policy: &policy
+      rotate_unlock_key_policy:
         description:
           - When to rotate the key. V(always) rotates it in every run. V(older_than) rotates it after
             O(rotate_unlock_key_older_than) days in the escrow. V(never) only stores and verifies the current key.
@@ -26,7 +18,7 @@ argument_specs:
         type: str
         choices: [auto, always, older_than, never]
         default: auto
-      rotate_unlock_key_older_than: &older_than
+      rotate_unlock_key_older_than:
         description: Days after which a key is rotated with O(rotate_unlock_key_policy=older_than).
         type: int
         default: 90
@@ -37,7 +29,7 @@ argument_specs:
             a list of fingerprints. A restore passes the keys of its archive.
         type: dict
         default: {}
-      rotate_unlock_key_autolock: &autolock
+      rotate_unlock_key_autolock:
         description:
           - Switch autolock on or off. If it is already on, V(enabled) leaves the rotation to
             O(rotate_unlock_key_policy).
@@ -45,7 +37,7 @@ argument_specs:
         type: str
         choices: [unchanged, enabled, disabled]
         default: unchanged
-      rotate_unlock_key_missing_managers: &missing_managers
+      rotate_unlock_key_missing_managers:
         description:
           - Unavailable managers that should not block the rotation. Their old key stays marked as needed until a later
             run verifies that they have the new key.
@@ -54,22 +46,3 @@ argument_specs:
         type: list
         elements: str
         default: []
-  delegated:
-    short_description: Deprecated. Use the entry point main
-    description:
-      - Deprecated, but it will keep working. Use the entry point C(main) with C(rotate_unlock_key_only) instead.
-      - Rotates the unlock key of this host's swarm.
-      - Runs on one manager, and reaches the other managers of its swarm by delegation.
-    options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      rotate_unlock_key_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      rotate_unlock_key_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      # End of the deprecated names
-      rotate_unlock_key_policy: *policy
-      rotate_unlock_key_older_than: *older_than
-      rotate_unlock_key_autolock: *autolock
-      rotate_unlock_key_missing_managers: *missing_managers

@@ -59,11 +59,6 @@
   any_errors_fatal: true # the plan below is for all hosts
   when: inventory_hostname in __schedule_trials.steps
 
-- name: Stop if that has failed on any host
-  ansible.builtin.import_tasks: ../../swarm/tasks/stop_all.yml
-  vars: # noqa var-naming[no-role-prefix]
-    __swarm_needed_hosts: "{{ __schedule_trials.steps | list }}"
-
 - name: Check whether the inventory of the replaced schedule still exists
   ansible.builtin.stat:
     path: "{{ __schedule_trials.former_inventories[inventory_hostname] }}"

@@ -92,6 +92,12 @@ argument_specs:
             vault secrets, and created when the first key is stored.
         type: path
         default: ""
+      unlock_key_escrow_vault_id:
+        description:
+          - ID of the vault secret that encrypts O(swarm_escrow_file).
+          - Defaults to the file's current vault ID, then to the default of C(ansible-vault).
+        type: str
+        default: ""
       swarm_escrow_program:
         description: Program on the controller that stores the unlock keys, instead of O(swarm_escrow_file).
         type: path
@@ -175,7 +181,7 @@ argument_specs:
         version_added: 1.1.0
       swarm_unrelated_variables:
         description: >-
-          Your own variables, which are not reported as misspelt, taken for deprecated names, or read as options from a
+          Your own variables, which are not reported as misspelt, refused as removed names, or read as options from a
           wrapper role's defaults.
         type: list
         elements: str

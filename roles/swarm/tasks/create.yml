@@ -1,9 +1,6 @@
 ---
 # Creates objects in a swarm by way of one of its managers, for the role __swarm_operation.
 # __swarm_creation has the options of swarm_bring_back that say which objects.
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 - name: Read the state and the volumes of every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, volumes, applications, overlay]

@@ -47,7 +47,6 @@
     __swarm_released: *none
     __swarm_replaced: *none
     __swarm_returning: *none
-    __unlock_key_escrow_saved: *none
     __swarm_archive_here: *none
     __swarm_copies_made: *none
     __swarm_copies_taken: *none
@@ -71,3 +70,11 @@
   quorate.swarm.swarm_entry:
   register: __swarm_entry
   ignore_errors: false # a refusal ends the role, whatever the play says
+
+- name: Refuse removed variables
+  quorate.swarm.swarm_entry:
+    check: removed_variables
+  register: __swarm_removed
+  run_once: true
+  when: *outermost # which checks for the roles that it includes, so that none refuses halfway
+  ignore_errors: false

@@ -23,8 +23,3 @@
     __swarm_archive_sources: >-
       {{ __swarm_archive_sources | default({}) | combine({__swarm_archive_here.path: __swarm_archive_taken.source}) }}
   when: __swarm_archive_here.path != __swarm_archive_taken.source | default(__swarm_archive_here.path)
-
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-  vars:
-    __unlock_key_escrow_step: load_archive

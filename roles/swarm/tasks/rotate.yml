@@ -13,9 +13,6 @@
   register: __rotate_unlock_key_plan
   run_once: true
 
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 - name: Put the current key into the escrow
   quorate.swarm.swarm_unlock_key:
     escrow_cluster_id: "{{ __rotate_unlock_key_plan.steps[inventory_hostname] }}"
@@ -25,12 +22,6 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- judged by the next task
   when: inventory_hostname in __rotate_unlock_key_plan.steps
-
-- name: Save the current key with an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-  vars:
-    __unlock_key_escrow_step: save
-    __unlock_key_escrow_caller_reports: true
 
 - name: Decide whether to change each key
   quorate.swarm.swarm_plan:
@@ -73,12 +64,6 @@
   vars:
     __rotate_unlock_key_step: "{{ __rotate_unlock_key_change.steps[inventory_hostname] }}"
 
-- name: Save the new key with an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-  vars:
-    __unlock_key_escrow_step: save
-    __unlock_key_escrow_caller_reports: true
-
 - name: Verify the new key on every manager
   quorate.swarm.swarm_unlock_key:
     keep_key_file: false
@@ -104,12 +89,6 @@
   register: __rotate_unlock_key_retired
   ignore_errors: true # noqa ignore-errors -- reported at the end
   when: inventory_hostname in __rotate_unlock_key_older.steps
-
-- name: Save the retired keys with an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-  vars:
-    __unlock_key_escrow_step: save
-    __unlock_key_escrow_caller_reports: true
 
 - name: Report the result of the rotation
   quorate.swarm.swarm_plan:

@@ -1,9 +1,6 @@
 ---
 # For a play with all managers and workers. Starts and unlocks what only needs that, and waits for a quorum and for
 # managers that come back by themselves. __swarm_operation has the plan for it, __swarm_gather is asked of each host.
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 - name: Inspect every host
   quorate.swarm.swarm_info:
     gather: "{{ __swarm_gather }}"

@@ -10,21 +10,6 @@ argument_specs:
       - Unreachable hosts are reported and skipped.
       - Fails at the end when a manager is still locked, or a swarm has no quorum.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      unlock_dead_man_timeout:
-        description: Deprecated. Use C(swarm_dead_man_timeout) instead.
-        type: raw
-      unlock_keys:
-        description: Deprecated. Use C(swarm_unlock_keys) instead.
-        type: raw
-        no_log: true
-      unlock_managers_group:
-        description: Deprecated. Use C(swarm_managers_group) instead.
-        type: raw
-      unlock_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      # End of the deprecated names
       unlock_restart_if_stuck:
         description:
           - Restart an engine whose unlock hangs for lack of a quorum. This takes 90 seconds and locks the manager

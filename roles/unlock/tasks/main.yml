@@ -16,9 +16,6 @@
   register: __unlock_plan
   run_once: true
 
-- name: Load the keys of an escrow task file
-  ansible.builtin.import_tasks: ../../unlock_key_escrow/tasks/if_set.yml
-
 # Wait only briefly, so that managers beyond the number of forks get their turn: a quorum may need them.
 - name: Unlock the managers
   quorate.swarm.swarm_unlock:

@@ -9,36 +9,6 @@ argument_specs:
         results in C(swarm_data_repository).
       - Changes nothing else. The host may be a manager of a running swarm; its engine is not affected.
     options:
-      # Deprecated names, written from compat/old_variables.py by make generate
-      verify_backup_age_identity:
-        description: Deprecated. Use C(swarm_archive_age_identity) instead.
-        type: raw
-      verify_backup_archive:
-        description: Deprecated. Use C(swarm_archive) instead.
-        type: raw
-      verify_backup_archives_on:
-        description: Deprecated. Use C(swarm_archive_on) instead.
-        type: raw
-      verify_backup_directory:
-        description: Deprecated. Use C(swarm_backup_directory) instead.
-        type: raw
-      verify_backup_metrics_directory:
-        description: Deprecated. Use C(swarm_metrics_directory) instead.
-        type: raw
-      verify_backup_metrics_host:
-        description: Deprecated. Use C(swarm_metrics_host) instead.
-        type: raw
-      verify_backup_restic:
-        description: Deprecated. Use C(swarm_archive_restic) instead.
-        type: raw
-      verify_backup_unlock_keys:
-        description: Deprecated. Use C(swarm_unlock_keys) instead.
-        type: raw
-        no_log: true
-      verify_backup_wait_timeout:
-        description: Deprecated. Use C(swarm_wait_timeout) instead.
-        type: raw
-      # End of the deprecated names
       verify_backup_newest:
         description: Number of each swarm's newest archives to verify, or V(0) for all.
         type: int

@@ -12,7 +12,7 @@ from pathlib import Path
 from . import conda, image, profiles
 from .process import execute
 
-_PROGRAMS = ("python=3.14", "pip")
+_PROGRAMS = ("python=3.15", "pip")
 _LIBRARIES = ("docker", "cryptography", "pynacl")
 
 

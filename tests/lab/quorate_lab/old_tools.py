@@ -12,7 +12,7 @@ from pathlib import Path
 from . import conda, image, profiles
 from .process import execute
 
-_PROGRAMS = ("python=3.8", "pip")
+_PROGRAMS = ("python=3.9", "pip")
 _LIBRARIES = ("docker==5.0.3", "cryptography==3.1", "pynacl==1.4.0", "requests==2.25.1")
 
 

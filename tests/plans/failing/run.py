@@ -95,7 +95,7 @@ class FailingRun(Run):
         if not self._way:
             return super()._call(task, name, args, variables, host)
         if self._way == "error":
-            return {"failed": True, "changed": False, "msg": "MODULE FAILURE"}
+            return {"failed": True, "changed": False, "msg": "Module result deserialization failed"}
         if self._way == "lost answer":
             super()._call(task, name, args, variables, host)
         return {"unreachable": True, "changed": False, "msg": "the connection was closed"}

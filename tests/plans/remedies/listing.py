@@ -18,8 +18,8 @@ from interpreter import COLLECTION
 from remedies.user import User
 
 _COMMAND = r"ansible-playbook |[Rr]un quorate\.swarm\.|(?<![\w-])-e |docker [a-z]+ [a-z-]+|systemctl |journalctl "
-#: These have generated classes, the messages of deprecated names, and the recovery sheet, which scenarios follow.
-_LEFT_OUT = ("plugin_utils/planning/options/", "plugin_utils/compat/", "plugin_utils/backups/sheet/")
+#: These have generated classes and the recovery sheet, which scenarios follow.
+_LEFT_OUT = ("plugin_utils/planning/options/", "plugin_utils/backups/sheet/")
 
 Follow = Callable[[User, str], None]
 

@@ -20,7 +20,6 @@ VERIFY = "plugin_utils/plans/verify_backup.py"
 COPIES = "plugin_utils/backups/copies.py"
 
 no_remedy("what was attempted, for refusals that name a key of an entry", COPIES, "use swarm_copies")
-no_remedy("the caller of a deprecated entry point has left out its argument", COPY, "Set copy_archive_archive")
 
 
 def with_manager(user):

@@ -197,3 +197,6 @@ def a_manager_restarts_only_once_its_key_is_stored(user, words):
     assert not user.paste(refused.after(words)).failed
     assert "m1 is running again" in user.run("health", **restart).output
     assert user.world.state("m1") == "manager"
+
+
+no_remedy("a cause", "plugin_utils/keys/escrow.py", "both swarm_escrow_file and swarm_escrow_program are set")

@@ -235,17 +235,6 @@ def a_service_has_begun_to_fail(user, words):
     assert not user.paste(warned.after(words)).failed and queue_of_m1(user) == "first queue"
 
 
-@remedy(SUSPECTS, "To free their space early")
-def a_kept_copy_is_not_needed(user, words):
-    with_data(user)
-    back_up(user, 2)
-    user.world.hosts["m1"]["data"]["queue-1"] = "x"
-    back_up(user, 1)
-    warned = back_up(user, backup_data_give_up="volume/queue-1")
-    others = point_ids(user)[1:]
-    assert not user.paste(warned.after(words)).failed and point_ids(user) == others
-
-
 @remedy(SUSPECTS, "-e backup_data_give_up=")
 def the_copies_from_before_a_failed_verification_are_not_needed(user, words):
     with_data(user)

@@ -171,7 +171,7 @@ def data_is_not_scheduled(user: User, words: str) -> None:
 def failed_trial(user: User, words: str) -> None:
     trial = ScheduleTrial("systemd", "root", "/srv", "ansible-playbook", "/srv/hosts", "quorate.swarm.backup")
     with pytest.raises(Refused) as refused:
-        trial.judge(ScheduleTrialResult(TrialRun(1, "ERROR! it is broken"), None), {})
+        trial.judge(ScheduleTrialResult(TrialRun(1, "[ERROR]: it is broken"), None), {})
     with control_host(user) as host:
         host["trial_error"] = str(refused.value)
         attempt = refusal(user, "schedule", words)

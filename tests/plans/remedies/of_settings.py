@@ -50,3 +50,13 @@ no_remedy(
 )
 no_remedy("a part of every command", "plugin_utils/runtime/printed_commands.py", "ansible-playbook quorate.swarm.")
 no_remedy("a part of every command", "plugin_utils/runtime/yaml_text.py", "-e {}")
+tested_by(
+    "tests/playbooks/test_removed_variables.py::test_these_neither_stop_nor_change_a_backup",
+    f"{SETTINGS}/removed_names.py",
+    "If a variable belongs to another role",
+)
+tested_by(
+    "tests/playbooks/test_removed_variables.py::test_the_example_copies_the_keys_out_of_a_task_file",
+    f"{SETTINGS}/removed_names.py",
+    "after copying the keys",
+)

@@ -15,7 +15,7 @@ from ansible.parsing.splitter import parse_kv
 from interpreter import COLLECTION, Run
 from simulated_swarm import Json, World
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import is_documented
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
 
 #: One or more options -e. A comma or a full stop before a space belongs to the sentence.
 _OPTIONS = r"""(?:(?<![^\s(])-e (?:'[^']*'|[^\s)]*[^\s.,;:)]) ?)+"""
@@ -95,7 +95,7 @@ def _variables(options: str, placeholders: dict[str, str], *, may_confirm: bool 
     for argument in shlex.split(options)[1::2]:
         variables.update(yaml_load(argument) if argument.startswith("{") else parse_kv(argument))
     for name, value in variables.items():
-        assert is_documented(name) or name in _HOST_CHOICES, f"{name} is no variable of the collection"
+        assert spec_of(name) or name in _HOST_CHOICES, f"{name} is no variable of the collection"
         assert not re.search(r"\b[A-Z_]{3,}\b", str(value)), f"{name}={value} has a placeholder"
         assert may_confirm or not name.endswith("_confirmed"), f"only a plan may print {name}"
     return variables

@@ -53,7 +53,6 @@ def swarm_restore(call: Call) -> Json:
         node_id=node,
         address=host["address"],
         moved_from=manifest["node"]["address"] if moves else None,
-        lent=False,
         autolock=bool(swarm["key"]),
         certificate_reissued=None,
         point=None,
@@ -65,7 +64,7 @@ def swarm_restore(call: Call) -> Json:
         manifest=Manifest.from_json(manifest),
         steps=[Step(**step) for step in STEPS],
     )
-    if moves and not (options["move_address"] or options["lend_address"]):
+    if moves and not options["move_address"]:
         known = {field.name: encode(result)[field.name] for field in dataclasses.fields(ArchivedSwarm)}
         raise Failed(f"Could not restore: {result.moved_from} does not lead to this host. Set move_address.", **known)
     if call.check:

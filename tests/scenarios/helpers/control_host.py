@@ -11,13 +11,15 @@ import subprocess
 import sys
 from pathlib import Path
 
-from quorate_lab import Host
-from quorate_lab.process import wait_until
+from ansible.release import __version__ as CORE
+from environments import PYTHON
 
-COMPILED = shutil.ignore_patterns("__pycache__", "*.so")
+from quorate_lab import Host, conda
+from quorate_lab.process import execute, wait_until
+
+COMPILED = shutil.ignore_patterns("__pycache__")
 #: The directory of the Ansible programs that run the tests.
 PROGRAMS = Path(sys.executable).parent
-_PACKAGES = "ansible ansible_core-* [Jj]inja2* jmespath markupsafe packaging resolvelib* yaml".split()
 _MONITOR = """\
 import fake_monitor, json, pathlib, sys
 monitor = fake_monitor.FakeMonitor()
@@ -29,14 +31,16 @@ while True:
 
 
 def install_ansible(host: Host) -> None:
-    """Lab hosts reach no registry, so the packages are copies of those that run the tests."""
+    """Lab hosts have an older Python, and reach no registry. So they get a copy of one from conda-forge, with Ansible."""
+
+    def add_ansible(prefix: Path) -> None:
+        execute([str(prefix / "bin/python"), "-m", "pip", "install", f"ansible-core=={CORE}", "jmespath"], timeout=600)
+
+    python = conda.install(host.lab.files.home / f"controller-{CORE}", f"python={PYTHON}", "pip", finish=add_ansible)
+    shutil.copytree(python, host.disk / "opt/python", symlinks=True, ignore=shutil.ignore_patterns("ansible-*"))
     host.run("useradd -m ops; echo 'ops ALL=NOPASSWD: ALL' > /etc/sudoers.d/ops")
-    host.run("python3 -m venv --without-pip --system-site-packages /home/ops/venv")
+    host.run("/opt/python/bin/python -m venv --without-pip --system-site-packages /home/ops/venv")
     home = host.disk / "home/ops"
-    (source,), (target,) = (each.glob("lib/*/site-packages") for each in (PROGRAMS.parent, home / "venv"))
-    for name in _PACKAGES:
-        for package in source.glob(name):
-            shutil.copytree(package, target / package.name, ignore=COMPILED)
     for name in ("galaxy", "playbook", "vault"):
         script = home / f"venv/bin/ansible-{name}"
         script.write_text(f"#!/home/ops/venv/bin/python\nfrom ansible.cli.{name} import main\nmain()\n")

@@ -22,7 +22,7 @@ def with_recovered_key(host: Host, keys: t.Collection[bytes]) -> list[bytes]:
         return list(keys)
     host.hide(node_keys.unlock_key_text(key))
     if host.params.get("escrow_cluster_id"):
-        host.known[kept_key.RESULT_FIELD] = kept_key.for_result(key)
+        host.known[kept_key.RESULT_FIELD] = node_keys.unlock_key_text(key)
     else:
         host.warn(kept_key.NOT_STORED)
     return [*keys, key]
@@ -30,4 +30,4 @@ def with_recovered_key(host: Host, keys: t.Collection[bytes]) -> list[bytes]:
 
 def goes_to_escrow(host: Host, key: bytes) -> bool:
     """Whether this run has recovered a key, and returns it for the escrow."""
-    return host.known.get(kept_key.RESULT_FIELD) == kept_key.for_result(key)
+    return host.known.get(kept_key.RESULT_FIELD) == node_keys.unlock_key_text(key)

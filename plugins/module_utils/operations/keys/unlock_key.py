@@ -123,7 +123,7 @@ def _change_and_verify(host: Host, steps: Steps, facts: UnlockKeyFacts) -> tuple
     params = host.params
     policy = rotation_policy(params["rotate"])
     due = is_due(policy, older_than=params["older_than"], created=params["created"])
-    known_keys = node_keys.parse_unlock_keys([*params["unlock_keys"], *params["known_keys"]])
+    known_keys = node_keys.parse_unlock_keys(params["unlock_keys"])
     key = _inspect_swarm(host, facts)
     change = _checked_change(host, facts, policy=policy, due=due)
     _key_file(host, key, known_keys, timeout=0)  # whatever fails here would fail after the change too

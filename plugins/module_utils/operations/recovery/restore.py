@@ -155,7 +155,6 @@ class Restore(ForceNewCluster):
         self._checked = RestoreResult(
             **vars(swarm),
             changed=True,
-            lent=False,
             autolock=bool(self.facts.autolock),
             certificate_reissued=ReissuedCertificate(**opened.reissued) if opened.reissued else None,
             point=ReachedPoint.of(opened.point) if opened.point else None,
@@ -175,7 +174,7 @@ class Restore(ForceNewCluster):
         with obstacles.collect():
             self.plan_addresses(
                 facts,
-                move=self.params.get("move_address") or self.params.get("lend_address") or False,
+                move=self.params.get("move_address") or False,
                 attempted=_ATTEMPTED,
                 remedy="Set move_address to give the manager an address of this host, or restore on a host with that address",
             )

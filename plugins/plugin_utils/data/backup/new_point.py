@@ -48,8 +48,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.bac
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm
 
-#: How Ansible reports a module that ended without a result, before and since ansible-core 2.19.
-_NO_RESULT = ("MODULE FAILURE", "Module result deserialization failed")
+#: How Ansible reports a module that ended without a result.
+_NO_RESULT = "Module result deserialization failed"
 
 
 class NewPoint:

@@ -153,18 +153,6 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
             )
 
 
-def unreleased_warnings(point: Point) -> t.Iterator[str]:
-    """Warn that the kept copies of the data in backup_data_give_up stay. Up to 1.3.0, that option released them."""
-    for copy in point.copies:
-        baseline = (point.review or Review()).of(copy.lineage)
-        points = [kept.point for kept in baseline.kept if not kept.is_removed]
-        if baseline.cleared == point.id and points:
-            yield (
-                f"backup_data_give_up does not remove the kept copies of {point.describe(copy)}, in {', '.join(points)}. "
-                f"To free their space early: ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(points)}"
-            )
-
-
 def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Sequence[Copy]) -> t.Iterator[str]:
     """Announce the copy that this backup has begun to keep, unless the user has removed its point."""
     added = [kept for kept in baseline.losses if kept.since == point.id]

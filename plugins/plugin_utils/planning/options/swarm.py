@@ -25,6 +25,7 @@ class SwarmOptions:
     swarm_archive_cluster_id: str = ""
     swarm_archive_on: str | None = None
     swarm_escrow_file: str = ""
+    unlock_key_escrow_vault_id: str = ""
     swarm_escrow_program: str = ""
     swarm_disposable_volumes: list[str] = dataclasses.field(default_factory=list)
     swarm_rerun_jobs: list[str] = dataclasses.field(default_factory=list)

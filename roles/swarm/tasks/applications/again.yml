@@ -40,9 +40,8 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the second inspection decides
 
-# ansible-core 2.16 would look for an import in applications/applications, and crash.
 - name: Inspect the applications again
-  ansible.builtin.include_tasks: applications/look.yml
+  ansible.builtin.import_tasks: applications/look.yml
   vars:
     __swarm_overlay_seconds: "{{ __swarm_applications.overlay_seconds }}"
 

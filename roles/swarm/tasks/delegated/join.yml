@@ -1,5 +1,5 @@
 ---
-# Runs join.yml for __swarm_joiner and keeps its results, for hosts outside the play (compat/delegation.py).
+# Runs join.yml for __swarm_joiner and keeps its results, for hosts outside the play (planning/delegation.py).
 - name: Join the host
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/join.yml"
 

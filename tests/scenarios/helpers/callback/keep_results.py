@@ -27,7 +27,7 @@ class CallbackModule(CallbackBase):
 
     def keep(self, result: Any, **dummy: Any) -> None:
         with open(os.environ["QUORATE_RESULTS"], "a", encoding="utf-8") as file:
-            print(json.dumps([result._task.get_name(), result._result], default=str), file=file)
+            print(json.dumps([result.task.get_name(), result.result], default=str), file=file)
 
     v2_runner_on_ok = v2_runner_on_failed = v2_runner_on_unreachable = v2_runner_on_skipped = keep
     v2_runner_item_on_ok = v2_runner_item_on_failed = v2_runner_item_on_skipped = v2_runner_retry = keep

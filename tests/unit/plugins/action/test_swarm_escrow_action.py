@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.errors import AnsibleActionFail
+from ansible.module_utils import secrets as masking
 from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_escrow import ARGUMENTS, ActionModule
@@ -62,7 +63,6 @@ def test_keys_are_returned_only_to_a_task_that_does_not_log(tmp_path: Path) -> N
 
 def test_what_a_run_prints_never_shows_a_key_of_the_escrow(tmp_path: Path) -> None:
     """As a task without no_log would, to which an operator hands one."""
-    masking = pytest.importorskip("ansible.module_utils.secrets", reason="ansible-core masks keys since 2.22")
     key = "SWMKEY-1-" + base64.b64encode(b"of this test only".ljust(32)).decode().rstrip("=")
     run(tmp_path / "keys.json", cluster_id=CLUSTER, keys=[key])
     assert key not in masking.mask_secrets(f"the key is {key}")

@@ -27,11 +27,11 @@ from ansible_collections.quorate.swarm.plugins.action import (
     swarm_data_move,
     swarm_info,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.state import kept_key, node_keys
+from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls import module_action
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import escrow as escrows
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SHARED_OPTIONS
+from ansible_collections.quorate.swarm.tests.unit.configured_escrow import configured_escrow
 from ansible_collections.quorate.swarm.tests.unit.documented import MODULES, options_of
 
 COLLECTION = Path(__file__).resolve().parents[4]
@@ -76,7 +76,7 @@ def site(tmp_path: Path) -> dict[str, Any]:
     program.write_text(f'#!/bin/sh\n[ "$1" = write ] && exec cat > {store}\n[ -f {store} ] && cat {store} || true\n')
     program.chmod(0o700)
     site = {"inventory_hostname": "m2", "swarm_escrow_program": str(program)}
-    escrow = escrows.escrow_of(site, [])
+    escrow = configured_escrow(site)
     assert escrow
     escrow.add(CLUSTER, KEYS)
     return site
@@ -194,10 +194,8 @@ def test_a_failure_names_what_the_operator_types() -> None:
 def test_each_module_that_runs_on_a_host_has_this_plugin() -> None:
     routing = yaml.safe_load((COLLECTION / "meta/runtime.yml").read_text())["plugin_routing"]["modules"]
     own = {path.stem for path in COLLECTION.glob("plugins/action/*.py")}
-    without_settings = {"swarm_restic_archive", "swarm_restic_fetch"}
-    assert (
-        set(routing) | without_settings == {path.stem for path in COLLECTION.glob("plugins/modules/swarm_*.py")} - own
-    )
+    routing = {name: route for name, route in routing.items() if "tombstone" not in route}
+    assert set(routing) == {path.stem for path in COLLECTION.glob("plugins/modules/swarm_*.py")} - own
     for name in (
         "swarm_data_arrival",
         "swarm_data_extract",
@@ -219,7 +217,7 @@ def test_a_module_gets_the_keys_of_its_swarm_alone(site: dict[str, Any]) -> None
 
 def held(site: dict[str, Any]) -> dict[str, str | None]:
     """The keys in the escrow, and since when each is not needed any more."""
-    escrow = escrows.escrow_of(site, [])
+    escrow = configured_escrow(site)
     assert escrow
     return {entry.key: entry.retired for entry in escrow.entries()}
 
@@ -314,7 +312,7 @@ def test_a_recovered_key_is_stored_and_never_shown(site, name, situation):
     def module(options):
         if situation == "broken escrow":
             program.write_text("#!/bin/sh\nexit 1\n")
-        recovered = kept_key.for_result(node_keys.parse_unlock_key(NEW[0]))
+        recovered = NEW[0]
         return {"recovered_key": recovered, "module_stdout": recovered}
 
     program = Path(site["swarm_escrow_program"])
@@ -329,7 +327,7 @@ def test_a_recovered_key_is_stored_and_never_shown(site, name, situation):
 
 
 def test_a_key_that_is_used_again_is_no_longer_retired(site: dict[str, Any]) -> None:
-    escrow = escrows.escrow_of(site, [])
+    escrow = configured_escrow(site)
     assert escrow
     escrow.retire(CLUSTER, [entry.fingerprint for entry in escrow.entries()])
     Runner("swarm_unlock_key", {"escrow_cluster_id": CLUSTER}, Swarm(site, KEYS[0])).run(task_vars=site)
@@ -361,7 +359,7 @@ def test_an_escrow_that_fails_is_named_without_a_key(site: dict[str, Any]) -> No
 
 
 @pytest.mark.parametrize("form", ["{},{}", "{}, {}", "{} {}", "[{}, {}]", "{}\n{}\n", '["{}", "{}"]'])
-@pytest.mark.parametrize("name", ["unlock_key", "unlock_keys", "swarm_unlock_keys", "verify_backup_unlock_keys"])
+@pytest.mark.parametrize("name", ["unlock_key", "unlock_keys", "swarm_unlock_keys"])
 def test_keys_reach_the_module_as_a_list_and_its_raw_output_is_hidden(name, form):
     def module(options):
         assert options == {"unlock_keys": KEYS}
@@ -372,14 +370,6 @@ def test_keys_reach_the_module_as_a_list_and_its_raw_output_is_hidden(name, form
     plugin = Runner("swarm_backup_info", typed if name.startswith("unlock") else {}, module)
     assert plugin.run(task_vars={"ansible_role_name": "quorate.swarm.verify_backup", **typed}) == {}
     assert not plugin._connection._play_context.no_log
-
-
-@pytest.mark.parametrize("option", ["unlock_keys", "known_keys"])
-def test_a_given_key_is_escrowed_although_ansible_masks_it_in_the_answer(site, option):
-    masked = {"unlock_key": "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", "unlock_key_fingerprint": fingerprint(NEW[1])}
-    plugin = Runner("swarm_unlock_key", {"escrow_cluster_id": CLUSTER, option: NEW}, lambda options: masked)
-    assert "failed" not in plugin.run(task_vars=site)
-    assert set(held(site)) == {*KEYS, NEW[1]}
 
 
 def test_a_relayed_copy_is_followed_to_its_end_under_a_time_limit(monkeypatch):
@@ -429,10 +419,9 @@ def test_an_unusable_escrow_fails_only_a_task_that_would_change_the_key(site, ha
     assert bool(runner.run(task_vars=site).get("failed")) != has_autolock
 
 
-@pytest.mark.parametrize(("check", "at_once", "discards"), [(False, True, 1), (True, True, 0), (False, False, 0)])
-def test_the_key_file_copy_stays_until_the_escrow_has_the_key(site, monkeypatch, check, at_once, discards):
+@pytest.mark.parametrize(("check", "discards"), [(False, 1), (True, 0)])
+def test_the_key_file_copy_stays_until_the_escrow_has_the_key(site, monkeypatch, check, discards):
     discard = Mock()
-    monkeypatch.setattr(escrows.Escrow, "stores_at_once", at_once)
     monkeypatch.setattr(EscrowedCall, "_discard_key_file_copy", discard)
     runner = Runner("swarm_unlock_key", {"keep_key_file": False, "escrow_cluster_id": CLUSTER}, Swarm(site, NEW[0]))
     runner._task.check_mode = check

@@ -14,9 +14,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible.errors import AnsibleFilterError
+from ansible.errors import AnsibleTemplatePluginError
 
-from ansible_collections.quorate.swarm.plugins.filter import old_filters
 from ansible_collections.quorate.swarm.plugins.filter.quorum import FILTERS as MODULES
 from ansible_collections.quorate.swarm.plugins.filter.quorum import FilterModule
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
@@ -54,12 +53,14 @@ def test_the_layout_of_managers() -> None:
     ],
 )
 def test_what_makes_no_sense_is_an_error_of_the_filter(name: str, arguments: tuple[Any, ...]) -> None:
-    with pytest.raises(AnsibleFilterError, match=f"quorate.swarm.{name}: invalid input"):
+    with pytest.raises(AnsibleTemplatePluginError, match=f"quorate.swarm.{name}: invalid input"):
         FILTERS[name](*arguments)
 
 
 def test_an_error_of_the_function_is_told_as_it_is() -> None:
-    with pytest.raises(AnsibleFilterError, match="quorate.swarm.manager_layout: Could not place 3 manager") as caught:
+    with pytest.raises(
+        AnsibleTemplatePluginError, match="quorate.swarm.manager_layout: Could not place 3 manager"
+    ) as caught:
         FILTERS["manager_layout"](3, zones={"a": ["m1"], "b": ["m2"]})
     assert isinstance(caught.value.__cause__, SwarmError)
 
@@ -68,12 +69,12 @@ def test_quorate() -> None:
     ((name, is_quorate),) = quorate.TestModule().tests().items()
     assert name == "quorate"
     assert is_quorate({"state": "manager", "quorum": {"leader": "m1", "reachable": 2, "majority": 2}}) is True
-    with pytest.raises(AnsibleFilterError, match="quorate.swarm.quorate: invalid input"):
+    with pytest.raises(AnsibleTemplatePluginError, match="quorate.swarm.quorate: invalid input"):
         is_quorate("m1")
 
 
 def test_each_filter_is_documented_with_its_options() -> None:
-    modules = {name: module for module, names in {**MODULES, **old_filters.FILTERS}.items() for name in names}
+    modules = {name: module for module, names in MODULES.items() for name in names}
     assert sorted(path.stem for path in FOLDER.glob("*.yml")) == sorted(modules)
     for name, module in modules.items():
         documentation = yaml.safe_load((FOLDER / f"{name}.yml").read_text(encoding="utf-8"))["DOCUMENTATION"]

@@ -25,7 +25,7 @@ from ansible_collections.quorate.swarm.tests.unit.documented import fragment
         (argspec.WAIT, "timeouts.wait"),
         (argspec.SETTLE, "timeouts.settle"),
         (argspec.DEAD_MAN, "timeouts.dead_man"),
-        (PLACE_ARGUMENTS, "place restic.repository"),
+        (PLACE_ARGUMENTS, "place restic"),
     ],
 )
 def test_fragment_and_arguments_agree(arguments: dict[str, Any], names: str) -> None:

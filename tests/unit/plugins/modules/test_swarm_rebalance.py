@@ -293,10 +293,9 @@ def test_a_label_that_matches_nothing_is_named(run_module, services, warnings):
     assert "No service has the label teir=front." in warnings
 
 
-def test_the_option_all_selects_every_service(run_module, services, warnings):
-    result = run_module(swarm_rebalance.main, check=True, all=True, timeout=5)
+def test_an_asterisk_selects_every_service(run_module, services):
+    result = run_module(swarm_rebalance.main, check=True, services="*", timeout=5)
     assert outcomes(result) == {"agent": "global", "api": "even", "web": "rebalanced"}
-    assert "The option all is deprecated. Use services: '*' instead." in warnings
 
 
 @pytest.mark.parametrize("check", [False, True])

@@ -245,10 +245,10 @@ def test_an_unclear_policy_changes_nothing(host, run_module, options, cause):
     assert host.effects == []
 
 
-def test_known_keys_are_tried_until_wait_timeout(host, run_module, clock):
+def test_given_keys_are_tried_until_wait_timeout(host, run_module, clock):
     host.change(lambda store: store.update(unlock_key=OTHER_UNLOCK_KEY))
     lose(host)
-    result = run_module(module.main, known_keys=[UNLOCK_KEY], wait_timeout=7, settle_timeout=0)
+    result = run_module(module.main, unlock_keys=[UNLOCK_KEY], wait_timeout=7, settle_timeout=0)
     assert result["key_file"]["opened_by"] == [FINGERPRINT]
     assert (result["node_id"], result["unreachable_managers"]) == ("id-m2", ["m3 (id-m3)"])
     assert sum(clock.pauses) == pytest.approx(7)

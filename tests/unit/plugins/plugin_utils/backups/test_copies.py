@@ -17,11 +17,11 @@ from ansible import constants as C
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import copies as module
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
     create_temporary_directory,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 
 RECIPIENT = "age1" + "q" * 58
@@ -141,11 +141,10 @@ def test_no_variable_takes_an_address_for_a_directory(typed: str) -> None:
 
 
 @pytest.mark.parametrize("typed", ["s3:host/bucket", "store:/srv", "store:backups"])
-def test_old_variables_do_not_make_a_directory_of_an_address(typed: str) -> None:
-    for variables in ({"backup_collect_to": typed}, {"swarm_copies": typed}):
-        settings = CompatSettings({**variables, "backup_collect_keep": 3}, lambda value: value, ("backup",), warn=print)
-        with pytest.raises(Refused, match="address"):
-            plan(*settings.get("swarm_copies"))
+def test_an_address_is_not_taken_for_a_directory(typed: str) -> None:
+    settings = Settings({"swarm_copies": typed}, lambda value: value, ("backup",), warn=print)
+    with pytest.raises(Refused, match="address"):
+        plan(*settings.get("swarm_copies"))
 
 
 @pytest.mark.parametrize(

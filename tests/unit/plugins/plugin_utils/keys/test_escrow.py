@@ -20,9 +20,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import (
     Escrow,
     EscrowedKey,
     dump,
-    escrow_of,
     load,
 )
+from ansible_collections.quorate.swarm.tests.unit.configured_escrow import configured_escrow
 
 CLUSTER = "2jt0p6gm4hn0gyvm1wtvzf0f5"
 KEYS = ["SWMKEY-1-" + base64.b64encode(bytes([number]) * 32).decode().rstrip("=") for number in range(9)]
@@ -48,7 +48,7 @@ def program(folder: Path, text: str) -> Escrow:
     path = folder / "program"
     path.write_text(text)
     path.chmod(0o700)
-    escrow = escrow_of({"swarm_escrow_program": str(path)}, [])
+    escrow = configured_escrow({"swarm_escrow_program": str(path)})
     assert escrow
     return escrow
 
@@ -120,9 +120,9 @@ def test_a_key_that_is_not_there_cannot_be_retired(tmp_path: Path) -> None:
 
 
 def test_a_site_has_one_escrow_or_none(tmp_path: Path) -> None:
-    assert escrow_of({"swarm_escrow_file": ""}, []) is None
+    assert configured_escrow({"swarm_escrow_file": ""}) is None
     with pytest.raises(BadEscrow, match="both swarm_escrow_file and swarm_escrow_program are set"):
-        escrow_of({"swarm_escrow_file": "a", "swarm_escrow_program": "b"}, [])
+        configured_escrow({"swarm_escrow_file": "a", "swarm_escrow_program": "b"})
 
 
 # -- what is kept --------------------------------------------------------------------------------------------------

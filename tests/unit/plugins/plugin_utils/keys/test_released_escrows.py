@@ -17,7 +17,8 @@ from pathlib import Path
 import pytest
 from ansible.parsing.vault import VaultSecret
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import dump, escrow_of, load
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import dump, load
+from ansible_collections.quorate.swarm.tests.unit.configured_escrow import configured_escrow
 
 RELEASED = Path(__file__).parents[3] / "fixtures/released"
 SECRETS = [("other", VaultSecret(b"other")), ("escrow", VaultSecret(b"fixture"))]
@@ -39,7 +40,7 @@ def plain(entries):
 @pytest.mark.parametrize(("vault_id", "label"), [("", "escrow"), ("other", "other")])
 def test_the_file_opens_and_takes_another_key(folder, tmp_path, vault_id, label):
     path = Path(shutil.copy(folder / "file.vault", tmp_path))
-    escrow = escrow_of({"swarm_escrow_file": str(path), "unlock_key_escrow_vault_id": vault_id}, SECRETS)
+    escrow = configured_escrow({"swarm_escrow_file": str(path), "unlock_key_escrow_vault_id": vault_id}, SECRETS)
     assert plain(escrow.entries()) == expected(folder, "file")
     escrow.add("z" * 25, ["SWMKEY-1-" + "w" * 43])
     assert plain(escrow.entries())[:-1] == expected(folder, "file")

@@ -9,13 +9,13 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades import Upgrade, upgrade_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER
 from ansible_collections.quorate.swarm.tests.unit.hosts import node
+from ansible_collections.quorate.swarm.tests.unit.partial_results import PartialHostInfo
 
 
 def release(version: str, revision: int = 1) -> dict[str, Any]:

@@ -12,8 +12,6 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.filters.health import prometheus_metrics
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import (
     Readiness,
     RecoveryGap,
@@ -24,15 +22,20 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
     DataHealth,
     LastBackup,
     LastVerification,
+    SwarmHealth,
     SwarmHealthStats,
     VolumeHealth,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.metrics import (
     HELP,
+    VerifiedArchive,
+    backup_metrics,
     data_run_metrics,
     point_metrics,
     readiness_metrics,
+    verification_metrics,
 )
+from ansible_collections.quorate.swarm.tests.unit.partial_results import decode_partial
 from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, copy, point
 
 COLLECTION = Path(__file__).resolve().parents[5]
@@ -63,23 +66,22 @@ SWARM: dict[str, Any] = {
     "newest_archive": {"created": "1970-01-01T00:00:05Z", "size": 9},
     "members": [MEMBER, {**MEMBER, "node_id": "id-w1", "hostname": "w1", "is_manager": False}],
 }
-ARCHIVE: dict[str, Any] = {
-    "good": True,
-    "manifest": {"cluster": {"id": "blue"}, "created": "1970-01-01T00:00:05Z"},
-    "boot": {"steps": [{"seconds": 1.5}, {"seconds": 2}]},
-}
+CREATED = "1970-01-01T00:00:05Z"
+DRILLED = VerifiedArchive("blue", CREATED, drill_seconds=3.5)
 
 
 def metrics_of_health(swarm, now):
-    return prometheus_metrics({"swarms": [swarm]}, "health", now=now)[0]
+    return encode(health_metrics(SwarmHealthStats.of(decode_partial(SwarmHealth, swarm)), now))
 
 
-def metrics_of_backup(result):
-    return prometheus_metrics(result, "backup")[0]
+def metrics_of_backup(downtime, copied):
+    return encode(
+        backup_metrics(cluster_id="blue", created=CREATED, size=9, seconds=3.5, downtime=downtime, copied=copied)
+    )
 
 
 def verify_metrics(archives, level, now):
-    return prometheus_metrics({"archives": archives, "level": level}, "verify", now=now)
+    return encode(verification_metrics(archives, level, now))
 
 
 def samples(*files: dict[str, str]) -> dict[str, str]:
@@ -144,9 +146,7 @@ def test_what_is_not_known_is_left_out() -> None:
 
 
 def test_backup() -> None:
-    result = {"manifest": ARCHIVE["manifest"], "size": 9, "downtime": 3.14159, "steps": ARCHIVE["boot"]["steps"]}
-    copies = [{"target": "/srv on store", "problem": None}, {"target": "restic", "problem": "Could not copy"}]
-    assert samples(metrics_of_backup({**result, "copies": copies})) == {
+    assert samples(metrics_of_backup(3.14159, [("/srv on store", True), ("restic", False)])) == {
         "last_backup_timestamp_seconds{blue}": "5",
         "last_backup_size_bytes{blue}": "9",
         "backup_duration_seconds{blue}": "3.5",
@@ -158,9 +158,8 @@ def test_backup() -> None:
 
 def test_a_drill_is_told_and_kept_by_verifications_of_less() -> None:
     """Each level has a file of its own, so that a verification of files does not make anybody forget the drill."""
-    older = {**ARCHIVE, "manifest": {**ARCHIVE["manifest"], "created": "1970-01-01T00:00:01Z"}}
-    bad = {"good": False, "manifest": None}
-    (drill,) = verify_metrics([older, ARCHIVE, bad], "boot", 100.0)
+    older = VerifiedArchive("blue", "1970-01-01T00:00:01Z", drill_seconds=3.5)
+    (drill,) = verify_metrics([older, DRILLED], "boot", 100.0)
     assert drill["file"] == "quorate_swarm_verify_boot_blue.prom"
     assert samples(drill) == {
         'last_verification_timestamp_seconds{blue,level="boot"}': "100.0",
@@ -168,11 +167,11 @@ def test_a_drill_is_told_and_kept_by_verifications_of_less() -> None:
         "last_drill_timestamp_seconds{blue}": "100.0",
         "drill_duration_seconds{blue}": "3.5",
     }
-    assert list(samples(*verify_metrics([{**ARCHIVE, "boot": None}], "files", 100.0))) == [
+    assert list(samples(*verify_metrics([VerifiedArchive("blue", CREATED)], "files", 100.0))) == [
         'last_verification_timestamp_seconds{blue,level="files"}',
         'last_verified_archive_timestamp_seconds{blue,level="files"}',
     ]
-    assert verify_metrics([bad], "files", 100.0) == []
+    assert verify_metrics([], "files", 100.0) == []
 
 
 def test_a_path_cannot_break_out_of_its_label() -> None:
@@ -201,9 +200,8 @@ def test_only_open_gaps_of_working_services_reach_the_alert(accepted, count) -> 
 
 
 def test_every_metric_is_written_by_some_run() -> None:
-    backup = {"manifest": ARCHIVE["manifest"], "size": 9, "downtime": 3, "steps": []}
-    backup["copies"] = [{"target": "restic", "problem": None}]
-    files = [metrics_of_health(SWARM, 100.0), metrics_of_backup(backup), *verify_metrics([ARCHIVE], "boot", 100.0)]
+    backup = metrics_of_backup(3, [("restic", True)])
+    files = [metrics_of_health(SWARM, 100.0), backup, *verify_metrics([DRILLED], "boot", 100.0)]
     last = (
         LastBackup("1970-01-01T00:00:05Z", "dump", 9, POINT, True),
         LastVerification("1970-01-01T00:00:07Z", POINT, "checked"),

@@ -10,7 +10,6 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back as module
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import running_managers
@@ -19,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_repo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, status_lines
 from ansible_collections.quorate.swarm.tests.unit import hosts, workloads
 from ansible_collections.quorate.swarm.tests.unit.hosts import LOST, UNREACHABLE, address_of, fragile, info, node
+from ansible_collections.quorate.swarm.tests.unit.partial_results import PartialHostInfo
 
 #: A manager that a forced new cluster has left out.
 LEFT_OUT: Json = {"manager": None, "state": "unknown"}

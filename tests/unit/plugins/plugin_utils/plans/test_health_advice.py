@@ -12,13 +12,13 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import removal_advice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.engine_trouble import Troubles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair import description
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import RepairChoice
+from ansible_collections.quorate.swarm.tests.unit.partial_results import decode_partial
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.applications.test_left_data import Scene
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_health import (
     HOSTS,

@@ -13,13 +13,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.releases import Profile
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialPlay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import brief_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import maintain
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, defaults, info, node
+from ansible_collections.quorate.swarm.tests.unit.partial_results import PartialPlay
 from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, with_workloads
 
 NOW = 1_800_000_000.0  # 2027-01-15

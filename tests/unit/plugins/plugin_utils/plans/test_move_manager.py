@@ -10,7 +10,6 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import (
     address_traces,
     own_address,
@@ -20,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import move_manager as phases
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans.move_manager import ManagerMoveStep
 from ansible_collections.quorate.swarm.tests.unit import hosts
+from ansible_collections.quorate.swarm.tests.unit.partial_results import PartialHostInfo
 
 OLD = {"n1": "10.0.0.11", "n2": "10.0.0.12", "n3": "10.0.0.13"}
 NEW = {"n1": "10.0.0.21", "n2": "10.0.0.22", "n3": "10.0.0.23"}

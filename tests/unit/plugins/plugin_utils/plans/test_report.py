@@ -14,10 +14,10 @@ from xml.etree import ElementTree
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import decode_partial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import NodeHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import report as module
 from ansible_collections.quorate.swarm.tests.unit.hosts import defaults, fleet, play
+from ansible_collections.quorate.swarm.tests.unit.partial_results import decode_partial
 
 NOW = float(calendar.timegm((2026, 11, 25, 12, 0, 0)))
 CLUSTER = "2jt0p6gm4xvnq8b1w5yk3zr7c"

@@ -12,7 +12,6 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.modules import swarm_info
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import strays, swarms_of
@@ -20,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.fencing imp
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi
 from ansible_collections.quorate.swarm.tests.unit.fake_host import FakeHost, raft_contents, raft_position
+from ansible_collections.quorate.swarm.tests.unit.partial_results import PartialHostInfo
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
 UNREACHABLE: dict[str, Any] = {"unreachable": True, "msg": "Failed to connect to the host via ssh"}

@@ -7,12 +7,12 @@ from __future__ import annotations
 import pytest
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import (
     PreflightFindings,
     given_settings,
     inspect,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
 def render(value):
@@ -23,11 +23,11 @@ def render(value):
 
 def settings(role, extra_vars=None, **variables):
     known = {"inventory_hostname": "m1", **variables, **(extra_vars or {})}
-    return CompatSettings(known, render, (role,) if role else (), extra_vars or {})
+    return Settings(known, render, (role,) if role else (), extra_vars or {})
 
 
 def findings(role, **variables):
-    return inspect(settings(role, **variables), [], {}, [])
+    return inspect(None, settings(role, **variables), [], {})
 
 
 @pytest.fixture(autouse=True)
@@ -79,13 +79,15 @@ def test_a_string_from_the_command_line_equals_the_typed_value():
     typed = {"swarm_copies": "/srv", "swarm_wait_timeout": "7", "schedule_user": "ops", "swarm_data_select": "all"}
     given = given_settings(settings("backup", typed), "backup")
     assert set(given) == {"swarm_copies", "swarm_wait_timeout"}
-    assert inspect(settings("backup", swarm_copies=["/srv"], swarm_wait_timeout=7), given, {}, []).fingerprints == given
-    assert not inspect(settings("backup"), given, {}, []).fingerprints.items() & given.items()
+    assert (
+        inspect(None, settings("backup", swarm_copies=["/srv"], swarm_wait_timeout=7), given, {}).fingerprints == given
+    )
+    assert not inspect(None, settings("backup"), given, {}).fingerprints.items() & given.items()
 
 
 def test_a_failed_login_quotes_sudo():
     login = {"failed": True, "msg": "MODULE FAILURE", "module_stderr": "sudo: a password is required\n"}
-    assert inspect(settings("backup"), [], login, []).login_error == "sudo: a password is required"
+    assert inspect(None, settings("backup"), [], login).login_error == "sudo: a password is required"
 
 
 def test_a_given_setting_may_use_variables_that_the_control_host_lacks():

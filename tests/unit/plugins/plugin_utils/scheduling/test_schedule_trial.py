@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.invocation import Invocation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import PreflightFindings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import PREFLIGHT, ScheduleTrial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
 
 TRIAL = ScheduleTrial("systemd", "root", "/etc", "ansible-playbook", "/etc/inventory", "quorate.swarm.backup")
@@ -43,7 +43,7 @@ def test_the_preflight_has_the_hosts_of_each_playbook():
     ("output", "words"),
     [
         ("flock: failed to execute ansible-playbook: No such file or directory", "Set schedule_program"),
-        ("\x1b[0;31mERROR! the playbook: a.b.c could not be found\x1b[0m", "found. Correct schedule_playbook"),
+        ("\x1b[0;31m[ERROR]: the playbook: a.b.c could not be found\x1b[0m", "found. Correct schedule_playbook"),
         ("[ERROR]: Attempting to decrypt but no vault secrets found.", "Add --vault-password-file"),
         ("[ERROR]: YAML parsing failed.\nOrigin: /a.yml:1:1\n\n1 password: s3cret", "parsing failed. Correct"),
         ("ansible-playbook: error: unrecognized arguments: -x\n\nusage: ...", "unrecognized arguments: -x"),
@@ -81,8 +81,6 @@ def test_one_lost_host_and_a_setting_that_the_schedule_overrides_pass():
 
 
 def test_what_cannot_be_checked_is_named():
-    released = ScheduleTrialResult(LOADED, TrialRun(1, f"ERROR! the playbook: {PREFLIGHT} could not be found"))
-    assert "were not checked" in TRIAL.judge(released, {})[0]
     assert (
         "were not checked"
         in dataclasses.replace(TRIAL, playbook="/own.yml").judge(result(PreflightFindings("m1")), {})[0]

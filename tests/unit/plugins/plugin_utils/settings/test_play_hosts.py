@@ -9,16 +9,16 @@ import re
 
 import pytest
 import yaml
-from ansible.errors import AnsibleLookupError
+from ansible.errors import AnsibleTemplatePluginError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.play_hosts import HostChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
 
 USUAL = "[swarm_managers]\nm1\nm2\n[swarm_workers]\nw1\n[staging]\n[web]\nx1\n"
-TWO_SWARMS = "[a]\na1 restore_managers_group=a\n[b]\nb1 restore_managers_group=b restore_workers_group=c\n[c]\nc1\n"
+TWO_SWARMS = "[a]\na1 swarm_managers_group=a\n[b]\nb1 swarm_managers_group=b swarm_workers_group=c\n[c]\nc1\n"
 
 
 @pytest.fixture
@@ -28,7 +28,7 @@ def choice(tmp_path):
         sources = [inventory if "," in inventory else str(tmp_path / "hosts")]
         groups = InventoryManager(DataLoader(), sources).get_groups_dict()
         known = {"groups": groups, "ansible_inventory_sources": sources, **variables}
-        return HostChoice(CompatSettings(known, lambda value: value, ("restore",)), DataLoader())
+        return HostChoice(Settings(known, lambda value: value, ("restore",)), DataLoader())
 
     return make
 
@@ -38,11 +38,15 @@ def choice(tmp_path):
     [
         (USUAL, {}, "swarm_managers:swarm_workers"),
         (USUAL, {"ansible_limit": "m*:!m1"}, "swarm_managers:swarm_workers"),
-        (USUAL, {"restore_managers_group": "web"}, "web:swarm_workers"),
+        (USUAL, {"swarm_managers_group": "web"}, "web:swarm_workers"),
         ("[swarm_managers]\nm1\n", {}, "swarm_managers"),
         ("[prod]\nm1\n[all:vars]\nswarm_managers_group=prod\n", {}, "prod"),
         (USUAL + TWO_SWARMS, {"restore_host": "b1"}, "b:c"),
         ("node,", {}, "all"),
+        # The role refuses the removed variable on these hosts.
+        ("[prod]\nm1 restore_managers_group=prod\n[web]\nx1\n", {}, "m1"),
+        (USUAL + "[b]\nb1 restore_managers_group=b\n", {"restore_host": "b1"}, "b1"),
+        (USUAL + "[b]\nb1 restore_managers_group=b\n", {}, "swarm_managers:swarm_workers"),
     ],
 )
 def test_the_hosts_are_found(choice, inventory, variables, pattern):
@@ -58,13 +62,13 @@ def test_the_hosts_are_found(choice, inventory, variables, pattern):
         ("", {}, "The inventory has no hosts"),
         ("\ufeff[swarm_managers]\nm1\n", {}, "No hosts matched"),
         ("m1,m2", {}, "Groups found: ungrouped"),
-        (USUAL, {"restore_managers_group": "staging"}, "'staging' is missing or empty"),
+        (USUAL, {"swarm_managers_group": "staging"}, "'staging' is missing or empty"),
         (USUAL, {"ansible_limit": "web"}, r"--limit 'web' excludes all hosts of this playbook \(m1, m2, w1\)"),
         (TWO_SWARMS, {}, "several groups: a, b"),
     ],
 )
 def test_no_host_is_an_error(choice, inventory, variables, message):
-    with pytest.raises(AnsibleLookupError, match=message):
+    with pytest.raises(AnsibleTemplatePluginError, match=message):
         choice(inventory, variables).members(workers=True)
 
 
@@ -77,7 +81,7 @@ def test_no_host_is_an_error(choice, inventory, variables, message):
     ],
 )
 def test_the_printed_option_finds_the_hosts(choice, inventory, value, choose):
-    with pytest.raises(AnsibleLookupError) as refused:
+    with pytest.raises(AnsibleTemplatePluginError) as refused:
         choose(choice(inventory, {}))
     (variable,) = re.findall(r"-e (\w+)=(?:GROUP|HOST)", str(refused.value))
     assert choose(choice(inventory, {variable: value})) == value
@@ -90,7 +94,7 @@ def test_a_variable_names_the_hosts(choice, host):
 
 @pytest.mark.parametrize(("host", "cause"), [("m11", "is 'm11', which matches no host"), ("", "is not set")])
 def test_a_variable_that_names_no_host_is_an_error(choice, host, cause):
-    with pytest.raises(AnsibleLookupError, match=f"verify_backup_host {cause}.*Hosts found: m1, m2, w1, x1"):
+    with pytest.raises(AnsibleTemplatePluginError, match=f"verify_backup_host {cause}.*Hosts found: m1, m2, w1, x1"):
         choice(USUAL, {"verify_backup_host": host}).named_by("verify_backup_host", "")
 
 

@@ -9,10 +9,10 @@ import json
 import shlex
 
 import pytest
-from ansible.errors import AnsibleLookupError
+from ansible.errors import AnsibleTemplatePluginError
 from ansible.parsing.splitter import parse_kv
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.compat.settings import CompatSettings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import (
     accepted_names,
@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling im
     warn_of_misspellings,
 )
 
-ALL_NAMES = accepted_names(CompatSettings({}, str, tuple(sorted(path.name for path in ROLES.iterdir()))))
+ALL_NAMES = accepted_names(Settings({}, str, tuple(sorted(path.name for path in ROLES.iterdir()))))
 
 
 @pytest.mark.parametrize(
@@ -42,7 +42,6 @@ ALL_NAMES = accepted_names(CompatSettings({}, str, tuple(sorted(path.name for pa
         ("restore_confirm", "restore_confirmed"),
         ("bring_back_confirm", "bring_back_confirmed"),
         ("verify_backup_hosts", "verify_backup_host"),
-        ("backup_colect_to", "swarm_copies"),
     ],
 )
 def test_a_near_miss_gets_a_suggestion(typed, meant):
@@ -61,13 +60,13 @@ def test_other_variables_get_none(name):
 
 @pytest.mark.parametrize(
     "inventory",
-    [{"swarm_unrelated_variables": "a, swarm_unlock_key"}, {"restore_unlock_key": "{{ swarm_unlock_key }}"}],
+    [{"swarm_unrelated_variables": "a, swarm_unlock_key"}, {"swarm_unlock_keys": "{{ swarm_unlock_key }}"}],
 )
 def test_an_extra_variable_is_an_error_unless_it_is_intended(inventory):
     extra = {"swarm_unlock_key": "secret"}
-    with pytest.raises(AnsibleLookupError, match="Did you mean swarm_unlock_keys"):
-        check_extra_vars(CompatSettings(extra, str, ("restore",), extra))
-    check_extra_vars(CompatSettings({**inventory, **extra}, str, ("restore",), extra))
+    with pytest.raises(AnsibleTemplatePluginError, match="Did you mean swarm_unlock_keys"):
+        check_extra_vars(Settings(extra, str, ("restore",), extra))
+    check_extra_vars(Settings({**inventory, **extra}, str, ("restore",), extra))
 
 
 @pytest.mark.parametrize(
@@ -82,9 +81,9 @@ def test_an_extra_variable_is_an_error_unless_it_is_intended(inventory):
 def test_a_choice_of_points_that_would_cancel_an_earlier_one_is_refused(monkeypatch, later, is_refused):
     monkeypatch.setattr("ansible.context.CLIARGS", {"extra_vars": ("swarm_data_points=db=1", "@vars.yml", later)})
     extra = {"swarm_data_points": "web=2"}
-    settings = CompatSettings(extra, str, ("restore",), extra)
+    settings = Settings(extra, str, ("restore",), extra)
     if is_refused:
-        with pytest.raises(AnsibleLookupError, match='{"db": "1", "web": "2"}'):
+        with pytest.raises(AnsibleTemplatePluginError, match='{"db": "1", "web": "2"}'):
             check_extra_vars(settings)
     else:
         check_extra_vars(settings)
@@ -103,7 +102,7 @@ def test_a_choice_of_points_that_would_cancel_an_earlier_one_is_refused(monkeypa
 )
 def test_an_unknown_data_variable_is_only_a_warning_even_with_e(variables, expected):
     warnings = []
-    settings = CompatSettings(variables, str, ("backup_data",), variables, warnings.append)
+    settings = Settings(variables, str, ("backup_data",), variables, warnings.append)
     check_extra_vars(settings)
     warn_of_misspellings(settings, variables)
     assert [expected in warning for warning in warnings] == ([True] if expected else [])
@@ -120,10 +119,10 @@ def test_the_printed_option_is_accepted(monkeypatch, arguments, expected):
     def check(given):
         monkeypatch.setattr("ansible.context.CLIARGS", {"extra_vars": given})
         extra = json.loads(given[-1]) if given[-1].startswith("{") else parse_kv(given[-1])
-        check_extra_vars(CompatSettings(extra, str, ("restore",), extra))
+        check_extra_vars(Settings(extra, str, ("restore",), extra))
         return extra
 
-    with pytest.raises(AnsibleLookupError) as refused:
+    with pytest.raises(AnsibleTemplatePluginError) as refused:
         check(arguments)
     printed = str(refused.value).rpartition(": -e ")[2].rstrip(".").replace("NAME", "swarm_data_select")
     assert check(shlex.split(printed)) == expected

@@ -127,7 +127,7 @@ def test_a_backup_takes_bind_mounts_if_any_host_selects_them():
 def test_an_unreadable_wish_is_neither_replaced_nor_quoted(host, name, kind):
     def template(value):
         if "{{" in str(value):
-            raise kind(f"{value}: 'nope' is undefined")  # as ansible-core 2.16 words it
+            raise kind(f"{value}: 'nope' is undefined")  # an error that quotes the value
         return value
 
     others = {"swarm_copies": [PLAIN], "swarm_data_services": {"db": {}}}

@@ -678,14 +678,13 @@ def test_an_address_behind_nat_is_kept(world: World, forwarded: set[str]) -> Non
     assert (result["address"], result["moved_from"]) == ("192.0.2.2", None)
 
 
-@pytest.mark.parametrize("option", ["move_address", "lend_address"])
-def test_a_manager_that_moves_is_looked_for_at_its_old_address(world: World, option: str) -> None:
+def test_a_manager_that_moves_is_looked_for_at_its_old_address(world: World) -> None:
     """And not at the new one, which was that of another manager."""
     world.host.addresses = ["192.0.2.3"]
-    restore = world.restore(**{option: True})
+    restore = world.restore(move_address=True)
     found = restore.prepare()
     restore.cleanup()
-    assert (found.address, found.moved_from, found.lent) == ("192.0.2.3", "192.0.2.2", False)
+    assert (found.address, found.moved_from) == ("192.0.2.3", "192.0.2.2")
     assert world.asked == [(["192.0.2.1:2377", "192.0.2.2:2377"], "blue")]
 
 

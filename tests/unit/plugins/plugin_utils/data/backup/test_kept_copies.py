@@ -18,7 +18,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import (
     suspect_warnings,
-    unreleased_warnings,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.hindsight import with_known_crashes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
@@ -562,9 +561,7 @@ def test_a_secondary_remembers_a_crash_that_a_new_main_repository_has_not_seen(s
     assert [bool(copy.suspect) for copy in with_known_crashes(first, crashed.review).copies] == [False, not give_up]
 
 
-def test_giving_up_says_that_the_kept_copies_stay(swarm):
-    full, shrunk = nights(swarm, 8 * MB, MB)
-    (given_up,) = nights(swarm, MB, give_up=["service/db"])
-    (line,) = unreleased_warnings(given_up)
-    assert full.id in line and full.id in swarm.ids()
-    assert not list(unreleased_warnings(shrunk))
+def test_giving_up_leaves_the_kept_copies(swarm):
+    full, dummy = nights(swarm, 8 * MB, MB)
+    nights(swarm, MB, give_up=["service/db"])
+    assert full.id in swarm.ids()

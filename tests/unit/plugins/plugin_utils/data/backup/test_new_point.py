@@ -57,8 +57,8 @@ def test_a_result_counts_only_for_what_its_node_was_asked():
         ({"failed": True, "msg": "The disk is full."}, "volume q2 of w2 is missing: The disk is full."),
         ({**SAVED["w2"], "failed": True, "msg": "Still paused"}, "w2: Still paused."),
         (
-            {"failed": True, "msg": "MODULE FAILURE"},
-            "volume q2 of w2 is missing: its module was killed or has crashed (MODULE FAILURE). See the journal of w2, "
+            {"failed": True, "msg": "Module result deserialization failed"},
+            "volume q2 of w2 is missing: its module was killed or has crashed (Module result deserialization failed). See the journal of w2, "
             "and run again.",
         ),
     ],

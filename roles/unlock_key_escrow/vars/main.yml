@@ -1,2 +1,0 @@
----
-__unlock_key_escrow_tasks: "{{ unlock_key_escrow_tasks | default('') }}"

@@ -1,0 +1,10 @@
+---
+# A task file as unlock_key_escrow_tasks took it, without the part that writes: one file for each swarm in store_directory.
+- name: Read the file
+  ansible.builtin.set_fact:
+    unlock_key_escrow_entries: >-
+      {{ (lookup('ansible.builtin.file', store_file) | from_json) if store_file is file else [] }}
+  vars:
+    store_file: "{{ store_directory }}/{{ unlock_key_escrow_cluster_id }}"
+  when: unlock_key_escrow_action == 'read'
+  no_log: true

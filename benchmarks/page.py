@@ -18,7 +18,7 @@ from typing import Any
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / place) for place in ("tests/scenarios", "tests/lab", "build")]
 
-from common import COLLECTION_VERSION, RESULTS, ROOT, Series  # noqa: E402
+from common import RESULTS, ROOT, Series  # noqa: E402
 from published import BASELINES, CLAIMS, EARLIER_BUILDS, METHODS, Claim  # noqa: E402
 
 PAGE = ROOT / "benchmarks" / "results.md"
@@ -74,18 +74,20 @@ def measured_claims(results: Results) -> Iterator[tuple[Claim, Series]]:
         yield claim, found[0]
 
 
-def method_of(name: str, result: Mapping[str, Any]) -> str:
+def method_of(name: str, result: Mapping[str, Any], release: str) -> str:
     """A list item with the method, the machine and the number of rounds; for repeated trials, with their outcome."""
     run = f"{result['date']}, {result['machine'].rpartition(',')[0].replace('(R)', '')}"
     if "trials" in result:
-        age = "" if is_current(result) else f"before {COLLECTION_VERSION}, "
+        age = "" if result.get("release") == release else f"before {release}, "
         return f"- `{name}` ({age}{run}): {METHODS[name]} {result['trials']['summary']}\n"
     rounds = min(len(series.values[series.baseline]) for series in series_of(result))
     return f"- `{name}` ({run}, n={rounds}): {METHODS[name]}\n"
 
 
-def is_current(result: Mapping[str, Any]) -> bool:
-    return bool(result.get("release") == COLLECTION_VERSION)
+def newest_release(results: Results) -> str:
+    """The last release on which anything was measured."""
+    releases = [result["release"] for result in results.values() if "release" in result]
+    return max(releases, key=lambda release: [int(part) for part in release.split(".")])
 
 
 def has_baseline(claim: Claim, series: Series) -> bool:
@@ -116,15 +118,17 @@ def rows_of(claims: Iterable[tuple[Claim, Series]]) -> Iterator[Sequence[str]]:
 
 def page(results: Results) -> str:
     claims, parts = list(measured_claims(results)), [INTRODUCTION]
+    release = newest_release(results)
+    current = {name for name, result in results.items() if result.get("release") == release}
     for heading, wanted in (("on release", True), ("before release", False)):
-        of_release = [(claim, series) for claim, series in claims if is_current(results[claim.benchmark]) is wanted]
+        of_release = [(claim, series) for claim, series in claims if (claim.benchmark in current) is wanted]
         rows = list(rows_of(of_release))
         if rows:
-            parts.append(f"## Measured {heading} {COLLECTION_VERSION}\n")
+            parts.append(f"## Measured {heading} {release}\n")
             parts.append(table(("case", "result", "baseline", "ratio", "method"), rows))
     notes = [f"- {claim.label}: {claim.note}.\n" for claim, dummy in claims if claim.note]
     parts += ["## Where the time goes\n", "".join(notes)]
-    parts += ["## Methods\n", "".join(method_of(name, results[name]) for name in METHODS if name in results)]
+    parts += ["## Methods\n", "".join(method_of(name, results[name], release) for name in METHODS if name in results)]
     return "\n".join(parts)
 
 

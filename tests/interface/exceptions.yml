@@ -1,4 +1,4 @@
 ---
-# Every difference from the released interface, with its reason. The porting guide in the changelog has the upgrade step.
+# Every difference from the released interface, with its reason. The changelog has its upgrade step.
 
 changes: {}

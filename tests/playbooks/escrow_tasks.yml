@@ -1,5 +1,5 @@
 ---
-# A task file as unlock_key_escrow_tasks took it, without the part that writes: one file for each swarm in store_directory.
+# The reading part of a task file for unlock_key_escrow_tasks: one file for each swarm in store_directory.
 - name: Read the file
   ansible.builtin.set_fact:
     unlock_key_escrow_entries: >-

@@ -65,3 +65,13 @@ def test_a_failure_after_the_report_is_in_the_verdict(site):
     run = site.play("history", history_file=str(site.controller / "file/history.jsonl"))
     assert run.status == 2
     assert "ERROR: The run has FAILED on m1." in run.output.rpartition("fatal: ")[2], run.output
+
+
+@pytest.mark.parametrize("role", ["backup", "health"])
+def test_a_refused_condition_stops_the_first_host_too_although_an_always_section_follows(site, role):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    skipping_the_first = role_task("import_role", role, when="inventory_hostname != ansible_play_hosts_all[0]")
+    steps = {"block": [skipping_the_first, {"debug": {"msg": "@deployed"}}], "always": [{"debug": {"msg": "@always"}}]}
+    run = site.play(write_play(site, "all", tasks=[steps]))
+    assert run.status == 2 and "skips the first host" in run.output, run.output
+    assert "@always" in run.output and "@deployed" not in run.output, run.output

@@ -75,3 +75,13 @@ def test_a_refused_condition_stops_the_first_host_too_although_an_always_section
     run = site.play(write_play(site, "all", tasks=[steps]))
     assert run.status == 2 and "skips the first host" in run.output, run.output
     assert "@always" in run.output and "@deployed" not in run.output, run.output
+
+
+def test_maintain_stops_all_hosts_if_an_option_of_one_cannot_be_read(site):
+    site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    (site.controller / "patch.yml").write_text("- {file: {path: /var/patched, state: directory}}")
+    site.variables = {"maintain_tasks": f"{site.controller}/patch.yml"}
+    site.groups = {"mistaken": {"hosts": {"w1": {"maintain_reboot": "sometimes"}}}}
+    before = site.everything()
+    run = site.play("maintain", maintain_confirmed=True)
+    assert run.status == 2 and site.everything() == before, run.output

@@ -1,6 +1,7 @@
 ---
 - name: Check the play and the options
   ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
+  any_errors_fatal: true # no node is maintained while the options of another are wrong
 
 - name: Validate maintain_tasks # first, because even skipped tasks overwrite the variables that they register
   any_errors_fatal: true

@@ -19,7 +19,7 @@ from ansible.vars.manager import VariableManager
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.host_patterns import inventory_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import removed_names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import REMOVED, removed_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _MANAGERS = "swarm_managers_group"
@@ -40,7 +40,7 @@ class HostChoice:
         managers = self._matching(pattern)
         # A removed variable may name the group that is meant. The role refuses it, and tells the monitor.
         suspects = self._subject if managers else self._groups["all"]
-        if outdated := [host for host in suspects if removed_names(self._settings_of(host))]:
+        if outdated := [host for host in suspects if self._has_removed_group(host)]:
             return self._within_limit(",".join(outdated))
         if not managers:
             raise AnsibleTemplatePluginError(
@@ -127,6 +127,11 @@ class HostChoice:
                 f"Choose one with -e {variable}=GROUP."
             )
         return named.pop() if named else ""
+
+    def _has_removed_group(self, host: str) -> bool:
+        """Whether a removed variable of a host names the managers' group."""
+        names = removed_names(self._settings_of(host)).difference(self.settings.get("swarm_unrelated_variables"))
+        return any(REMOVED[name].new == _MANAGERS for name in names)
 
     def _settings_of(self, host: str) -> Settings:
         variables = self._variables_of(host)

@@ -47,6 +47,12 @@ def choice(tmp_path):
         ("[prod]\nm1 restore_managers_group=prod\n[web]\nx1\n", {}, "m1"),
         (USUAL + "[b]\nb1 restore_managers_group=b\n", {"restore_host": "b1"}, "b1"),
         (USUAL + "[b]\nb1 restore_managers_group=b\n", {}, "swarm_managers:swarm_workers"),
+        (USUAL + "[b]\nm1 restore_wait_timeout=5\n", {"restore_host": "m1"}, "swarm_managers:swarm_workers"),
+        (
+            USUAL + "[b]\nm1 restore_managers_group=b\n",
+            {"restore_host": "m1", "swarm_unrelated_variables": ["restore_managers_group"]},
+            "swarm_managers:swarm_workers",
+        ),
     ],
 )
 def test_the_hosts_are_found(choice, inventory, variables, pattern):

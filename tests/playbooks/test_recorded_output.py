@@ -22,9 +22,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.output.layout import
 pytestmark = pytest.mark.slow
 
 RECORDED = Path(__file__).parent / "output"
-#: What differs from run to run, or between versions of ansible-core.
+#: What differs from run to run.
 VARYING = {
-    r"(?s)\[DEPRECATION WARNING\]: Using a mapping.*?ansible\.cfg\.\n": "",
     r"(?m)^\[\d\d:\d\d\]": "[00:00]",
     r"\d{8}T\d{6}Z": "20270104T134021Z",
     r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ": "2027-01-04T13:40:21Z",

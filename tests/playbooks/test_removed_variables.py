@@ -177,26 +177,48 @@ def test_a_removed_plugin_names_its_replacement(swarm, task, replacement):
     assert run.status != 0 and f"Use {replacement} instead" in run.output, run.output
 
 
+MIGRATION = ROOT / "docs/examples/migrate_escrow_tasks.yml"
+TASK_FILE = str(Path(__file__).with_name("escrow_tasks.yml"))
+
+
+def hold_keys(site, cluster, key):
+    """Give the store of the task file a current and a retired key of a swarm, and return the entries."""
+    rotated = "2026-02-01T00:00:00Z"
+    entries = [
+        {"cluster_id": cluster, "key": key, "created": rotated, "retired": None},
+        {"cluster_id": cluster, "key": f"SWMKEY-1-{'Q' * 43}", "created": "2026-01-01T00:00:00Z", "retired": rotated},
+    ]
+    (site.controller / cluster).write_text(json.dumps(entries))
+    site.variables.update(unlock_key_escrow_tasks=TASK_FILE, store_directory=str(site.controller))
+    return entries
+
+
+def escrowed(site, name):
+    secret = VaultSecret((site.world.folder / "vault-password").read_bytes())
+    stored = json.loads(VaultLib([("default", secret)]).decrypt((site.controller / name).read_bytes()))
+    return [{name: entry[name] for name in entry.keys() - {"fingerprint"}} for entry in stored["unlock_keys"]]
+
+
 @slow
 def test_the_example_copies_the_keys_out_of_a_task_file(site):
     site.world.add_swarm(RED, ["m1", "m2"], key=KEY)
-    retired = {"cluster_id": RED, "key": f"SWMKEY-1-{'Q' * 43}", "created": "2026-01-01T00:00:00Z"}
-    entries = [
-        {"cluster_id": RED, "key": KEY, "created": "2026-02-01T00:00:00Z", "retired": None},
-        {**retired, "retired": "2026-02-01T00:00:05Z"},
-    ]
-    (site.controller / RED).write_text(json.dumps(entries))
-    tasks = str(Path(__file__).with_name("escrow_tasks.yml"))
-    site.variables.update(
-        unlock_key_escrow_tasks=tasks, store_directory=str(site.controller), swarm_escrow_file="~/keys"
-    )
-    example = ROOT / "docs/examples/migrate_escrow_tasks.yml"
-
-    empty = site.play(example, task_file=tasks, cluster_id=BLUE)
-    assert empty.status == 2 and "returned no key" in empty.output, empty.output
-    run = site.play(example, "-v", task_file=tasks, cluster_id=RED)
+    site.world.add_swarm(BLUE, ["b1"], key=KEY)
+    entries = {"red": hold_keys(site, RED, KEY), "blue": hold_keys(site, BLUE, KEY)}
+    for host, escrow in {"m1": "red", "m2": "red", "b1": "blue"}.items():
+        site.world.hosts[host]["group"] = "production"
+        set_for_host(site, host, swarm_escrow_file=f"~/{escrow}", swarm_managers_group="production")
+    run = site.play(MIGRATION, "-v", task_file=TASK_FILE)
     assert run.status == 0, run.output
+    assert {name: escrowed(site, name) for name in entries} == entries
 
-    secret = VaultSecret((site.world.folder / "vault-password").read_bytes())
-    stored = json.loads(VaultLib([("default", secret)]).decrypt((site.controller / "keys").read_bytes()))
-    assert [{name: entry[name] for name in entries[0]} for entry in stored["unlock_keys"]] == entries
+
+@slow
+def test_the_example_needs_the_id_of_a_lost_swarm(site):
+    site.world.add_swarm(RED, ["m1"], key=KEY)
+    entries = hold_keys(site, RED, KEY)
+    site.world.lose("m1")
+    site.variables["swarm_escrow_file"] = "~/keys"
+    run = site.play(MIGRATION, task_file=TASK_FILE)
+    assert run.status == 2 and "-e cluster_id=ID" in run.output, run.output
+    assert site.play(MIGRATION, task_file=TASK_FILE, cluster_id=RED).status == 0
+    assert escrowed(site, "keys") == entries

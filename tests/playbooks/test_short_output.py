@@ -44,7 +44,7 @@ def sixteen_services(site: Site) -> dict[str, Any]:
 def screen(run: Run, status: int = 0) -> list[str]:
     """The lines of a run. They have no host name, and only commands and long paths exceed 120 columns."""
     assert run.status == status, run.output
-    output = re.sub(r"(?s)\[DEPRECATION WARNING\]: Using a mapping.*?ansible\.cfg\.\n", "", run.output)
+    output = run.output
     lines = output.splitlines()
     assert "vm-" not in output, output
     assert not [line for line in lines if len(line) > 120 and not UNBREAKABLE.match(line)], output

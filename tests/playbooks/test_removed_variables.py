@@ -178,7 +178,7 @@ def test_a_removed_plugin_names_its_replacement(swarm, task, replacement):
 
 
 MIGRATION = ROOT / "docs/examples/migrate_escrow_tasks.yml"
-TASK_FILE = str(Path(__file__).with_name("escrow_tasks.yml"))
+TASK_FILE = str(Path(__file__).parent / "tasks/escrow.yml")
 
 
 def hold_keys(site, cluster, key):

@@ -39,6 +39,8 @@ class PartialHostInfo(HostInfo):
 class PartialPlay(Play):
     """Fills the caches of Play with partial results."""
 
+    OUTCOME = PartialOutcome
+
     def options_for(self, kind):
         if kind not in self._options:
             self._options[kind] = decode_partial(kind, self.options)
@@ -47,14 +49,14 @@ class PartialPlay(Play):
     def outcomes(self, name, kind):
         if (name, kind) not in self._outcomes:
             self._outcomes[name, kind] = {
-                host: PartialOutcome(kind, self.task_results[name][host], f"{host}.{name}")
+                host: self.OUTCOME(kind, self.task_results[name][host], f"{host}.{name}")
                 for host in super().outcomes(name, kind)
             }
         return self._outcomes[name, kind]
 
     def outcome(self, name, kind, host=None):
         found = super().outcome(name, kind, host)
-        return found if isinstance(found, PartialOutcome) else PartialOutcome(kind, {}, name)
+        return found if isinstance(found, PartialOutcome) else self.OUTCOME(kind, {}, name)
 
     def host_infos(self, name):
         if name not in self._host_infos:

@@ -135,7 +135,7 @@ def test_a_released_repository_opens_even_when_it_is_read_only(backend, commit):
     restic, backend.is_read_only = backend.open(commit), True
     assert restic.archives() == [GREEN, BLUE]
     for snapshot in json.loads((RELEASED / commit / "restic/snapshots.json").read_text()):
-        assert restic.snapshots_of(snapshot["name"]) == [snapshot["id"]]
+        assert restic._snapshots[snapshot["name"]] == [snapshot["id"]]
         assert content_of(restic, snapshot["name"]) == f"content of {snapshot['name']}\n"
 
 
@@ -155,7 +155,7 @@ def test_released_snapshots_have_no_series_and_an_unreadable_one_is_named(backen
     new.write_text("new")
     restic.store(new, "last8-daily7")
     assert restic.series("blue") == ({BLUE: "unrecorded", new.name: "last8-daily7"}, "")
-    (snapshot,) = restic.snapshots_of(GREEN)
+    (snapshot,) = restic._snapshots[GREEN]
     backend.files[f"/snapshots/{snapshot}"] = backend.files[f"/snapshots/{snapshot}"][:100]
     shutil.rmtree(tmp_path / "cache")
     assert snapshot in restic.series("blue")[1]
@@ -164,7 +164,7 @@ def test_released_snapshots_have_no_series_and_an_unreadable_one_is_named(backen
 def test_a_snapshot_that_was_cut_short_hides_no_newer_archive_and_leaves_no_trace(backend, tmp_path):
     restic = backend.open()
     restic.archives()
-    path = f"/snapshots/{restic.snapshots_of(GREEN)[0]}"
+    path = f"/snapshots/{restic._snapshots[GREEN][0]}"
     shutil.rmtree(tmp_path / "cache")
     whole = backend.files[path]
     backend.files[path] = whole[:100]

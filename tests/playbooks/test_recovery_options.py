@@ -10,8 +10,6 @@ import json
 import pytest
 from cases import CASES, KEY, RED, all_up, members, renumber_managers
 
-pytestmark = pytest.mark.thorough
-
 
 def own_playbook(site, role, **play):
     path = site.controller / "own.yml"
@@ -19,6 +17,7 @@ def own_playbook(site, role, **play):
     return path
 
 
+@pytest.mark.thorough
 def test_restore_without_joining_names_the_missing_hosts(site):
     case = CASES["restore"](site)
     run = site.play("restore", "restore_join=false", **case.options)
@@ -27,6 +26,7 @@ def test_restore_without_joining_names_the_missing_hosts(site):
     assert "Left out as requested: m1, m3, w1." in run.output
 
 
+@pytest.mark.thorough
 def test_a_recovery_that_leaves_a_host_stopped_names_what_stays_parked(site):
     site.world.add_swarm(RED, ["m1", "m2", "m3"])
     site.world.swarms[RED]["databases"] = {"db": site.world.hosts["m3"]["node"]}
@@ -39,6 +39,7 @@ def test_a_recovery_that_leaves_a_host_stopped_names_what_stays_parked(site):
     assert "Still parked: db." in run.output
 
 
+@pytest.mark.slow
 def test_restore_in_a_play_of_one_host(site):
     site.world.add_swarm(RED, ["m1", "m2"], ["w1"], key=KEY)
     archive = site.add_archive("m2")
@@ -51,6 +52,7 @@ def test_restore_in_a_play_of_one_host(site):
     assert site.world.swarms[RED]["key"] != KEY
 
 
+@pytest.mark.thorough
 @pytest.mark.parametrize(
     ("role", "play"),
     [
@@ -68,6 +70,7 @@ def test_hosts_outside_the_play_take_part(site, role, play):
     assert run.status == 0 and case.done(), run.output
 
 
+@pytest.mark.thorough
 @pytest.mark.parametrize("play_host", ["m2", "w1"])
 def test_tasks_are_held_when_a_play_of_one_host_brings_the_quorum_back(site, play_host):
     site.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
@@ -79,6 +82,7 @@ def test_tasks_are_held_when_a_play_of_one_host_brings_the_quorum_back(site, pla
     assert [options["state"] for options in holds] == ["present", "absent"]
 
 
+@pytest.mark.thorough
 def test_two_managers_named_on_the_command_line_move(site):
     case = CASES["move_manager"](site)
     run = site.play("move_manager", "move_manager_hosts='m1, M3'", move_manager_confirmed=True)

@@ -74,8 +74,9 @@ def test_a_variable_of_another_role_does_not_stop_its_service(lab, host, playboo
         engine = engine_pid(host)
         refused = playbook(lab, [play], check_rc=False)
         assert (refused.rc, unit(host, "dumps", "MainPID"), engine_pid(host)) == (2, dumps, engine)
-        assert "the engine runs in docker.service" in " ".join(refused.stdout.split())
-        assert "swarm_unrelated_variables" in refused.stderr
+        said = " ".join(refused.stdout.split())
+        assert "backup_service_name by swarm_engine_service" in said
+        assert "swarm_unrelated_variables" in said
         before = archives(host)
         playbook(lab, [play], {"swarm_unrelated_variables": ["backup_service_name", "backup_directory"]})
         assert unit(host, "dumps", "MainPID") == dumps

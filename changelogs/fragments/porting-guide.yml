@@ -37,3 +37,4 @@ removed_features:
   - schedule - the trial no longer passes if the scheduled user has release 1.0.0 of the collection.
 bugfixes:
   - backup, backup_data, verify_backup - report an invalid option to the heartbeat, like any other failure.
+  - All modules - on Python 3.13 and later, accept the TLS certificates that Docker's guide to the daemon socket makes.

@@ -14,6 +14,7 @@ import requests.exceptions
 from docker.errors import DockerException
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import client
+from ansible_collections.quorate.swarm.plugins.module_utils.engine import tls as engine_tls
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import PATIENT, QUICK, Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     EngineError,
@@ -104,7 +105,7 @@ def test_tls_follows_the_options(
     def tls_config(**options: Any) -> dict[str, Any]:
         return options
 
-    monkeypatch.setattr("docker.tls.TLSConfig", tls_config)
+    monkeypatch.setattr(engine_tls, "Configuration", tls_config)
     api.answers["/info"] = [200, {}]
     Engine.from_params({**PARAMS, **changes}).info()
     assert api.options["tls"] == (expected if expected is not None else False)
@@ -190,7 +191,7 @@ def test_authorities_of_the_environment_do_not_replace_those_of_the_engine(
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", "/bundle.pem")
     monkeypatch.setenv("CURL_CA_BUNDLE", "/bundle.pem")
     monkeypatch.setattr("docker.APIClient", connect)
-    monkeypatch.setattr("docker.tls.TLSConfig", dict)
+    monkeypatch.setattr(engine_tls, "Configuration", dict)
     Engine("tcp://m1:2376", tls=tls).info()
     assert seen == [kept, kept]
 

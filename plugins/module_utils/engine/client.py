@@ -174,7 +174,7 @@ class Engine:
                     # requests would take the authorities of these before ours, and would verify where we do not
                     for variable in ("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"):
                         os.environ.pop(variable, None)
-                tls: t.Any = engine_tls.Configuration(**self._tls) if self._tls is not None else False
+                tls: t.Any = engine_tls.configuration(**self._tls) if self._tls is not None else False
                 base_url = self.base_url.replace("tcp://", "https://") if tls else self.base_url
                 self._client = docker.APIClient(base_url=base_url, version=self._api_version, timeout=timeout, tls=tls)
             except (docker.errors.DockerException, requests.exceptions.RequestException, OSError) as error:

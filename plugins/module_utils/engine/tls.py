@@ -8,13 +8,16 @@ from __future__ import annotations
 import ssl
 import typing as t
 
+from ..host.requirements import missing_requirement
+
 try:
     import docker.tls
     import requests.adapters
     import urllib3.util.ssl_
-except Exception:  # the client reports it
-    pass
+except Exception:  # a broken library can raise anything
+    HAS_DOCKER = False
 else:
+    HAS_DOCKER = True
 
     class _Adapter(requests.adapters.HTTPAdapter):
         def init_poolmanager(self, *arguments: t.Any, **options: t.Any) -> None:
@@ -22,7 +25,7 @@ else:
             context.verify_flags &= ~ssl.VERIFY_X509_STRICT
             super().init_poolmanager(*arguments, **{**options, "ssl_context": context})
 
-    class Configuration(docker.tls.TLSConfig):
+    class _Configuration(docker.tls.TLSConfig):
         """Verify chain and name, but not the strict profile that Python demands since 3.13.
 
         That profile refuses an authority without the extension keyUsage, such as the one that Docker's guide
@@ -33,3 +36,10 @@ else:
             super().configure_client(client)
             if client.verify:
                 client.mount("https://", _Adapter())
+
+
+def configuration(**options: t.Any) -> t.Any:
+    """Return the SDK's TLSConfig with these options. Raises MissingLibrary."""
+    if not HAS_DOCKER:
+        raise missing_requirement("connect by TLS", "docker")
+    return _Configuration(**options)

@@ -105,7 +105,7 @@ def test_tls_follows_the_options(
     def tls_config(**options: Any) -> dict[str, Any]:
         return options
 
-    monkeypatch.setattr(engine_tls, "Configuration", tls_config)
+    monkeypatch.setattr(engine_tls, "configuration", tls_config)
     api.answers["/info"] = [200, {}]
     Engine.from_params({**PARAMS, **changes}).info()
     assert api.options["tls"] == (expected if expected is not None else False)
@@ -191,7 +191,7 @@ def test_authorities_of_the_environment_do_not_replace_those_of_the_engine(
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", "/bundle.pem")
     monkeypatch.setenv("CURL_CA_BUNDLE", "/bundle.pem")
     monkeypatch.setattr("docker.APIClient", connect)
-    monkeypatch.setattr(engine_tls, "Configuration", dict)
+    monkeypatch.setattr(engine_tls, "configuration", dict)
     Engine("tcp://m1:2376", tls=tls).info()
     assert seen == [kept, kept]
 

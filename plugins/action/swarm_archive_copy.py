@@ -9,6 +9,7 @@ import functools
 import os
 import subprocess
 import typing as t
+from pathlib import Path
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
@@ -17,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest imp
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import saved_lines
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
     allows_become,
@@ -94,11 +96,21 @@ def decrypt_archive(archive: str, identity: str) -> str:
         remedy = "Set swarm_archive_age_identity to the identity file that decrypts the archive"
         raise CopyFailed(attempted, "no age identity is set", remedy)
     plain = os.path.join(create_temporary_directory(), os.path.basename(archive)[: -len(ENCRYPTED)])
-    command = map(os.path.expanduser, ["age", "--decrypt", "--identity", identity, "--output", plain, archive])
+    damaged = CopyFailed(attempted, f"{identity} is damaged, or no identity of age", "Use another copy of that file")
     try:
-        done = subprocess.run(list(command), capture_output=True, text=True, check=False)
+        keys = saved_lines(Path(identity).expanduser().read_bytes())
+    except OSError as error:
+        remedy = "Correct swarm_archive_age_identity"
+        raise CopyFailed(attempted, f"{identity} cannot be read: {error.strerror}", remedy) from None
+    except UnicodeDecodeError:
+        raise damaged from None
+    command = ["age", "--decrypt", "--identity", "-", "--output", plain, os.path.expanduser(archive)]
+    try:
+        done = subprocess.run(command, input=keys, capture_output=True, text=True, check=False)
     except OSError as error:
         raise CopyFailed(attempted, f"age: {error.strerror}", "Install age on the controller") from error
+    if done.returncode and 'reading "-"' in done.stderr:  # the rest of that message may quote the key
+        raise damaged
     if done.returncode:
         raise CopyFailed(attempted, done.stderr.strip(), "Use the identity for which the archive was encrypted")
     return plain

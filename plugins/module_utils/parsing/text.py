@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import json
+
 #: The byte order mark and the zero-width space, which str.strip() keeps.
 _INVISIBLE = dict.fromkeys((0xFEFF, 0x200B))
 
@@ -20,3 +22,16 @@ def unquoted(value: object) -> str:
     if len(text) > 1 and text[0] in "'\"" and text.find(text[0], 1) == len(text) - 1:
         return text[1:-1].strip()
     return text
+
+
+def saved_text(content: bytes) -> str:
+    """The text of a file with a key or a password, in the Unicode encoding of any editor, without white space around it.
+
+    Raises UnicodeDecodeError.
+    """
+    return content.decode(json.detect_encoding(content)).replace("\r\n", "\n").strip()
+
+
+def saved_lines(content: bytes) -> str:
+    """Like saved_text(), for a key of several lines: each loses the blanks that pasting has added, and ends with a line break."""
+    return "".join(f"{trimmed(line)}\n" for line in saved_text(content).splitlines())

@@ -27,6 +27,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import saved_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 #: What a copy can have, beside `host` and `become`: for a directory, and for a restic repository.
@@ -96,7 +97,7 @@ def local_path(options: t.Mapping[str, t.Any]) -> str:
     address = options.get("repository") or environment.get("RESTIC_REPOSITORY", "")
     if file := options.get("repository_file") or environment.get("RESTIC_REPOSITORY_FILE"):
         with contextlib.suppress(OSError, ValueError):  # restic reports it
-            address = Path(os.path.expanduser(file)).read_text(encoding="utf-8-sig").strip()
+            address = saved_text(Path(os.path.expanduser(file)).read_bytes())
     path = str(address).removeprefix("local:")
     return "" if is_address(path) else path
 

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, Refused, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import trimmed
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.vault_file import VaultFile
@@ -172,7 +173,7 @@ class ProgramStore:
 
     def read(self) -> str | None:
         """Return the text. Raises BadEscrow."""
-        return self._run("read", "").strip() or None
+        return trimmed(self._run("read", "")) or None
 
     def replace(self, text: str) -> None:
         """Write the text, and read it back. Raises BadEscrow."""

@@ -10,19 +10,24 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import os
+import re
 import time
 import typing as t
 from pathlib import Path
 
 from ansible import constants
 from ansible.errors import AnsibleError
-from ansible.parsing.vault import VaultLib, match_encrypt_secret, parse_vaulttext_envelope
+from ansible.parsing.vault import VaultLib, match_encrypt_secret, parse_vaulttext, parse_vaulttext_envelope
 from ansible.utils.display import Display
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_directory
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import saved_lines
 
 Secrets = t.Sequence[tuple[str, t.Any]]
+#: Bytes in a block of AES. Ansible Vault pads the content to whole blocks.
+_BLOCK = 16
+_RESTORE = "Put back the copy that you keep outside the controller"
 
 
 class VaultFile:
@@ -79,7 +84,7 @@ class VaultFile:
 
     def read(self) -> str | None:
         """Return the decrypted content, None when there is no such file. Raises BadEscrow."""
-        encrypted = self._read_bytes()
+        encrypted = self._read_vault()
         return None if encrypted is None else self._decrypt(encrypted)[0]
 
     def replace(self, text: str) -> None:
@@ -122,25 +127,43 @@ class VaultFile:
             cause = error.strerror or str(error)
             raise BadEscrow(f"read {self.path}", cause, "Run Ansible as the owner of the file") from None
 
+    def _read_vault(self) -> bytes | None:
+        """Return the file as ansible-vault would have written it. Raises BadEscrow if it is in clear or damaged."""
+        content = self._read_bytes()
+        if content is None:
+            return None
+        attempted = f"decrypt {self.path}"
+        try:
+            text = saved_lines(content)
+            if not re.fullmatch(r"\$.*|[0-9a-f\n]*", text, re.DOTALL):  # neither its header nor its body
+                remedy = f"If it is the right file, encrypt it: ansible-vault encrypt {self.path}"
+                raise BadEscrow(attempted, "it is not encrypted with Ansible Vault", remedy)
+            ciphertext = parse_vaulttext(parse_vaulttext_envelope(text.encode())[0])[0]
+        except AnsibleError, UnicodeDecodeError:
+            ciphertext = b""
+        if not ciphertext or len(ciphertext) % _BLOCK:
+            raise BadEscrow(attempted, "it is damaged: a part is missing, or was changed", _RESTORE)
+        return text.encode()
+
     def _decrypt(self, encrypted: bytes) -> tuple[str, t.Any]:
         """Returns: the text, and the secret that opens it."""
         attempted = f"decrypt {self.path}"
-        if not VaultLib.is_encrypted(encrypted):
-            remedy = f"If it is the right file, encrypt it: ansible-vault encrypt {self.path}"
-            raise BadEscrow(attempted, "it is not encrypted with Ansible Vault", remedy)
         known = self._known_ids(attempted)
         try:
             text, dummy, secret = VaultLib(self._secrets).decrypt_and_get_vault_id(encrypted)
             return bytes(text).decode("utf-8"), secret
         except AnsibleError, UnicodeDecodeError:
             cause = f"no vault secret of this run decrypts it (vault IDs: {known})"
-            raise BadEscrow(attempted, cause, "Supply the vault password that encrypted the file") from None
+            remedy = (
+                "Supply the vault password that encrypted the file. If that is the one you gave, the file is damaged"
+            )
+            raise BadEscrow(attempted, cause, remedy) from None
 
     def _encrypting_secret(self) -> tuple[str, t.Any]:
         """The vault ID to write into the file, and its secret."""
         attempted = f"encrypt {self.path}"
         known = self._known_ids(attempted)
-        current = self._read_bytes()
+        current = self._read_vault()
         if current and self._vault_id in ("", parse_vaulttext_envelope(current)[3]):
             # By its ID alone it could get another password: a run may have several of one ID.
             return str(parse_vaulttext_envelope(current)[3]), self._decrypt(current)[1]

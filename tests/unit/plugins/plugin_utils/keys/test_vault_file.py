@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import stat
+import textwrap
 import threading
 from pathlib import Path
 from typing import Any
@@ -198,3 +199,55 @@ def test_a_missing_directory_is_told(tmp_path: Path) -> None:
     file = VaultFile(tmp_path / "none" / "keys.json", [DEFAULT])
     with pytest.raises(BadEscrow, match="mkdir -p -m 0700"), file.lock(timeout=0):
         pass
+
+
+@pytest.mark.parametrize(
+    "saved",
+    [
+        lambda text: text.encode("utf-8-sig"),
+        lambda text: text.encode("utf-16"),
+        lambda text: text.encode("utf-16-le"),
+        lambda text: f"\n{text}\n\n".encode(),
+        lambda text: text.replace("\n", "\r\n").encode(),
+        lambda text: text.replace("\n", " \xa0\n").encode(),
+        lambda text: textwrap.indent(text, "    ").encode(),
+        lambda text: text.rstrip().encode(),
+    ],
+    ids=[
+        "BOM",
+        "UTF-16",
+        "UTF-16 without BOM",
+        "blank lines",
+        "CRLF",
+        "trailing blanks",
+        "indented",
+        "no last newline",
+    ],
+)
+def test_it_is_read_and_replaced_as_people_save_it(path: Path, saved: Any) -> None:
+    path.write_bytes(saved(VaultLib([PROD]).encrypt(OLD, PROD[1], vault_id="prod").decode()))
+    file = VaultFile(path, [DEFAULT, PROD])
+    assert file.read() == OLD
+    file.replace(NEW)
+    assert (VaultLib([PROD]).decrypt(path.read_bytes()).decode(), header(path)) == (
+        NEW,
+        "$ANSIBLE_VAULT;1.2;AES256;prod",
+    )
+
+
+def test_wherever_it_was_cut_off_it_is_called_damaged_and_stays(path: Path) -> None:
+    file = made(path, text=OLD * 3)
+    whole = path.read_bytes().rstrip()
+    for length in range(len(whole)):
+        path.write_bytes(whole[:length])
+        with pytest.raises(BadEscrow, match="damaged") as caught:
+            file.read()
+        assert "ansible-vault encrypt" not in str(caught.value)
+        assert path.read_bytes() == whole[:length]
+
+
+def test_bytes_that_are_no_text_are_called_damaged(path: Path) -> None:
+    file = made(path)
+    path.write_bytes(path.read_bytes()[:100] + b"\xff\xfe\xfd" + path.read_bytes()[103:])
+    with pytest.raises(BadEscrow, match="it is damaged"):
+        file.read()

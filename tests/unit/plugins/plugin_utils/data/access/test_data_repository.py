@@ -177,3 +177,12 @@ def test_a_comment_is_not_taken_for_a_new_directory(tmp_path):
         Repository.parse(str(path))
     path.mkdir()
     assert Repository.parse(str(path)).location == str(path)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le"])
+def test_a_password_file_is_read_in_the_encoding_of_its_editor(tmp_path, encoding):
+    (tmp_path / "password").write_bytes("pass wörd\r\n".encode(encoding))
+    assert (
+        Repository.parse({"repository": S3["repository"], "password_file": str(tmp_path / "password")}).password
+        == "pass wörd"
+    )

@@ -124,7 +124,7 @@ from ..module_utils.archive import choice
 from ..module_utils.archive.listing import describe, renamed_archives
 from ..module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ..module_utils.archive.packing import pack
-from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, Directory, place_of
+from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, Directory, Place, place_of
 from ..module_utils.archive.signatures import Format, format_of
 from ..module_utils.errors import CopyFailed
 from ..module_utils.host.files import remove_leftovers, translate_os_errors, write_atomically
@@ -207,11 +207,19 @@ def hand_out(host: Host, archive: Path, source: str, rivals: t.Mapping[str, str]
     )
 
 
+def opened_place(host: Host) -> Place:
+    """Return the place of the archives. A repository that does not answer is refused long before a transfer's timeout."""
+    place = place_of(host.params, os.environ)
+    if not host.params["directory"]:
+        place.prepare(initialize=False, check_mode=True)
+    return place
+
+
 def listing(host: Host) -> ArchiveListing:
     directory = host.params["directory"] or ""
     renamed = renamed_archives(Path(directory)) if directory else {}
     return ArchiveListing(
-        archives=[str(Path(directory, name)) for name in place_of(host.params, os.environ).archives()],
+        archives=[str(Path(directory, name)) for name in opened_place(host).archives()],
         renamed={str(Path(directory, name)): original for name, original in renamed.items()},
         place=directory or REPOSITORY,
     )
@@ -223,7 +231,7 @@ def is_swarm_assumed(host: Host, wanted: str) -> bool:
 
 
 def fetch_from_repository(host: Host, wanted: str) -> FetchedArchive:
-    place = place_of(host.params, os.environ)
+    place = opened_place(host)
     names = place.all_archives() if choice.is_latest(wanted) else place.archives()
     archives = choice.newest_first(names, {})
     name = choice.choose_among(wanted, archives, REPOSITORY, host.params["cluster_ids"])

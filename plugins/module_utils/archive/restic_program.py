@@ -46,6 +46,8 @@ _INDEX_ADVICE = (
 )
 #: The exit status of rclone for a missing directory.
 RCLONE_NOT_FOUND = 3
+#: Seconds to open a repository. Newer versions of restic retry a wrong address for a quarter of an hour.
+OPEN_TIMEOUT = 90
 #: Seconds to wait while another restic holds the lock. Several swarms may be stored at the same time.
 _LOCK_WAIT = 300
 #: Seconds before each further attempt at an index that restic has rejected.
@@ -151,10 +153,12 @@ def _on_one_line(message: str) -> str:
     return " ".join(_STACK_FRAME.sub("", message).replace(_ERASE_LINE, "").split())
 
 
-def _timed_out(verb: str, status: int, stderr: str, cause: str, environment: t.Mapping[str, str]) -> SwarmError:
+def _timed_out(
+    verb: str, status: int, stderr: str, cause: str, environment: t.Mapping[str, str], *, can_raise: bool
+) -> SwarmError:
     text = masked(stderr, environment)
     setting = "stall_timeout" if "progress" in cause else "timeout"
-    remedy = f"Check that the backend answers without prompting, or raise {setting}"
+    remedy = "Check that the backend answers without prompting" + (f", or raise {setting}" if can_raise else "")
     if recurring := recurring_error(stderr):
         text = masked(recurring.cause, environment)
         remedy = recurring.remedy
@@ -268,7 +272,7 @@ class ResticProgram:
         restic 0.14 overwrites a repository whose config it cannot read, so only a definite "not found" creates one.
         """
         try:
-            self.run(probe)
+            self.with_timeout(OPEN_TIMEOUT).run(probe)
         except NoRepository:
             self._require_no_rclone_files()
             if not initialize:
@@ -291,7 +295,7 @@ class ResticProgram:
                 env=self._environment,
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
-                timeout=min(self._timeout, _LOCK_WAIT),
+                timeout=min(self._timeout, OPEN_TIMEOUT),
                 check=False,
             )
         except (OSError, subprocess.TimeoutExpired):
@@ -408,7 +412,9 @@ class ResticProgram:
         if status or command[0] == "snapshots":  # that command skips what it cannot read
             self._raise_lasting_error(command[0], stderr)
         if limit.has_expired:
-            raise _timed_out(command[0], status, stderr, limit.problem, self._environment)
+            raise _timed_out(
+                command[0], status, stderr, limit.problem, self._environment, can_raise=self._timeout != OPEN_TIMEOUT
+            )
         if status:
             has_vanished = status == INCOMPLETE and only_vanished(stderr, directory or Path(os.sep))
             error = failure(command[0], status, stderr, self._environment, has_vanished=has_vanished)

@@ -22,6 +22,7 @@ from ansible.module_utils.common.warnings import warn
 from ..archive.restic_cache import cache_directory
 from ..archive.restic_program import (
     INCOMPLETE,
+    OPEN_TIMEOUT,
     FilesVanished,
     Listing,
     NoRepository,
@@ -53,8 +54,6 @@ REPOSITORY_OPTIONS: dict[str, t.Any] = {
 OWN_VARIABLES = tuple(
     f"RESTIC_{name}" for name in ("REPOSITORY", "REPOSITORY_FILE", "PASSWORD", "PASSWORD_FILE", "PASSWORD_COMMAND")
 )
-#: Seconds to open a repository. Newer versions of restic retry a wrong address for a quarter of an hour.
-OPEN_TIMEOUT = 90
 #: The name of a dump or an image in its snapshot.
 STREAM = "stream"
 #: The first versions of restic with these features.
@@ -159,7 +158,7 @@ class DataRepository:
     def require_open(self) -> None:
         """Raises SwarmError if restic is too old, the repository cannot be reached, or the password is wrong."""
         self.require_program()
-        self._restic.with_timeout(OPEN_TIMEOUT).prepare(initialize=False, check_mode=True)
+        self._restic.prepare(initialize=False, check_mode=True)
 
     def exists(self) -> bool:
         """Like require_open(), but returns False if the storage answers that it has no repository."""

@@ -17,10 +17,9 @@ from ...archive.listing import renamed_archives
 from ...archive.manifest import ENCRYPTED, cluster_of_name, time_of_name
 from ...archive.places import Directory
 from ...archive.restic import TAG
-from ...archive.restic_program import ResticProgram, environment_of
+from ...archive.restic_program import OPEN_TIMEOUT, ResticProgram, environment_of
 from ...archive.retention import archive_copies
 from ...archive.verification import verify
-from ...data.repository import OPEN_TIMEOUT
 from ...errors import BadArchive, SwarmError
 from ...listing import abridged, counted
 from ...module import Host

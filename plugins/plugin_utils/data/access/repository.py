@@ -21,13 +21,13 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    OPEN_TIMEOUT,
     REBUILD_INDEX,
     ResticProgram,
     bandwidth_options,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import KEEP, keep_rules
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import (
-    OPEN_TIMEOUT,
     OWN_VARIABLES,
     REPOSITORY_OPTIONS,
 )
@@ -44,6 +44,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
     public_address,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import saved_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.quick_key import add_quick_key, key_hint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
@@ -406,9 +407,11 @@ def _password(given: t.Mapping[str, t.Any], attempted: str) -> str:
 
 def _read(path: Path, remedy: str) -> str:
     try:
-        text = path.read_text(encoding="utf-8-sig").strip()
+        text = saved_text(path.read_bytes())
     except (OSError, UnicodeDecodeError) as error:
-        raise Refused(f"read {path}", getattr(error, "strerror", "") or "it is not UTF-8", remedy) from None
+        raise Refused(
+            f"read {path}", getattr(error, "strerror", "") or "it is damaged, or neither UTF-8 nor UTF-16", remedy
+        ) from None
     if not text:
         raise Refused(f"read {path}", "it is empty", remedy)
     return text

@@ -9,13 +9,12 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import masked
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT, masked
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.sheet_file import (
     STORED_SHEET,
     sheet_name,
     write_sheet,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import public_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import rclone_remote

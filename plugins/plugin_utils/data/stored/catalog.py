@@ -19,6 +19,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    OPEN_TIMEOUT,
     READ_CONFIG,
     UNLOCK,
     Listing,
@@ -28,7 +29,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention im
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.sheet_file import STORED_SHEET
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.shell_output import strip_shell_output
 from ansible_collections.quorate.swarm.plugins.module_utils.data.note_tags import UNPRUNED_TAG, store_note
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed, Refused, SwarmError

@@ -9,7 +9,7 @@ import contextlib
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import suspects_index, suspects_packs
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository

@@ -16,7 +16,7 @@ import functools
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import OPEN_TIMEOUT
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository

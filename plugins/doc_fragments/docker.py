@@ -36,7 +36,9 @@ options:
     type: path
     aliases: [tls_client_key, key_path]
   api_version:
-    description: Engine API version, or V(auto) to negotiate it.
+    description:
+      - Engine API version for reads, or V(auto) to negotiate it.
+      - Changes always use the engine's own version, because it would drop the settings that an older one lacks.
     type: str
     default: auto
     aliases: [docker_api_version]
@@ -48,7 +50,7 @@ options:
     default: 60
 notes:
   - Connection options default to the environment variables that the C(docker) command uses, which are
-    E(DOCKER_HOST), E(DOCKER_TLS), E(DOCKER_TLS_VERIFY), E(DOCKER_API_VERSION), E(DOCKER_TIMEOUT) and E(DOCKER_CERT_PATH),
+    E(DOCKER_HOST), E(DOCKER_TLS), E(DOCKER_TLS_VERIFY), E(DOCKER_TIMEOUT) and E(DOCKER_CERT_PATH),
     the directory with C(ca.pem), C(cert.pem) and C(key.pem).
 attributes:
   action_group:

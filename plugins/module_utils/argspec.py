@@ -54,7 +54,6 @@ DOCKER: dict[str, t.Any] = {
     "api_version": {
         "type": "str",
         "default": "auto",
-        "fallback": (env_fallback, ["DOCKER_API_VERSION"]),
         "aliases": ["docker_api_version"],
     },
     "timeout": {"type": "int", "default": 60, "fallback": (env_fallback, ["DOCKER_TIMEOUT"])},

@@ -102,6 +102,21 @@ def _is_socket_error(error: Exception) -> bool:
     return False
 
 
+@contextlib.contextmanager
+def _without_docker_config(base_url: str) -> t.Iterator[None]:
+    """Hide the logins of the docker command. The SDK parses them in its constructor, and fails at a malformed one."""
+    # A connection by SSH needs the home directory.
+    hiding = () if base_url.startswith("ssh://") else ("DOCKER_CONFIG", "HOME")
+    before = {name: os.environ[name] for name in hiding if name in os.environ}
+    os.environ.update(dict.fromkeys(hiding, os.devnull))
+    try:
+        yield
+    finally:
+        for name in hiding:
+            del os.environ[name]
+        os.environ.update(before)
+
+
 class Engine:
     """One Docker Engine.
 
@@ -111,7 +126,7 @@ class Engine:
     Args:
         base_url: Address of the engine, such as `unix:///var/run/docker.sock`.
         tls: Options for the SDK's TLSConfig, or None for a plain connection.
-        api_version: API version, or `auto`.
+        api_version: API version for reads, or `auto`. Changes use that of the engine, which drops what an older one lacks.
         timeout: Seconds for requests that have no limit of their own.
         guard: Called before each new connection with what is attempted. It prevents the connection by raising.
     """
@@ -176,8 +191,11 @@ class Engine:
                         os.environ.pop(variable, None)
                 tls: t.Any = engine_tls.configuration(**self._tls) if self._tls is not None else False
                 base_url = self.base_url.replace("tcp://", "https://") if tls else self.base_url
-                self._client = docker.APIClient(base_url=base_url, version=self._api_version, timeout=timeout, tls=tls)
-            except (docker.errors.DockerException, requests.exceptions.RequestException, OSError) as error:
+                with _without_docker_config(base_url):
+                    self._client = docker.APIClient(
+                        base_url=base_url, version=self._api_version, timeout=timeout, tls=tls
+                    )
+            except (docker.errors.DockerException, OSError, ValueError) as error:
                 raise self._connection_error(attempted, error) from error
         return self._client
 
@@ -220,6 +238,7 @@ class Engine:
         headers: t.Mapping[str, str] | None = None,
         timeout: float | None = None,
         keep: t.Callable[[t.Iterable[bytes]], bytes] = b"".join,
+        is_written_back: bool = False,
     ) -> t.Any:
         """Make one request and return the decoded answer, or None when it is empty.
 
@@ -232,14 +251,17 @@ class Engine:
             headers: Sent besides those that every request has.
             timeout: Seconds for each step; by default the engine's timeout.
             keep: Filters the chunks of a successful response, and returns the bytes to decode.
+            is_written_back: The answer to this read will be the body of a change.
         """
         answers = self._answers if method == "GET" else None
         request = (path, str(params), keep)
         if answers is not None and request in answers:
             return _decoded(answers[request])
         timeout = self._timeout if timeout is None else timeout
+        needs_own_version = self._api_version != "auto" and (method != "GET" or is_written_back)
+        own_version = self.version()["ApiVersion"] if needs_own_version else ""
         client = self._connect(attempted, timeout)
-        url = f"{client.base_url}/v{client.api_version}{path}"
+        url = f"{client.base_url}/v{own_version or client.api_version}{path}"
         try:
             with client.request(
                 method, url, params=params, json=body, headers=headers, timeout=timeout, stream=True
@@ -368,6 +390,9 @@ class Engine:
         client = self._connect(attempted, PATIENT)
         try:
             login = docker.auth.get_config_header(client, docker.auth.resolve_repository_name(image)[0])
+        except ValueError:  # it may quote the login
+            cause = "a login in the docker command's config.json is malformed"
+            raise EngineError(attempted, cause, "Remove that entry, and run docker login") from None
         except docker.errors.DockerException as error:
             raise EngineError(attempted, str(error), "Check the name of the image, and docker login") from error
         headers = {"X-Registry-Auth": login} if login else None
@@ -459,7 +484,7 @@ class Engine:
         left = 5
         while True:
             left -= 1
-            found: Json = self.call("GET", path, attempted=attempted)
+            found: Json = self.call("GET", path, attempted=attempted, is_written_back=True)
             query = {"version": int(found["Version"]["Index"]), **params}
             try:
                 spec = change(dict(found["Spec"]))

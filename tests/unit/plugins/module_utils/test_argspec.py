@@ -55,7 +55,7 @@ def test_the_environment_is_a_fall_back(run_module: RunModule, monkeypatch: pyte
         "ca_path": None,
         "client_cert": None,
         "client_key": None,
-        "api_version": "1.40",
+        "api_version": "auto",  # the pin of the docker command is not meant for the modules
     }
     assert run_module(main, docker_host="unix:///run/docker.sock")["params"]["docker_host"] == "unix:///run/docker.sock"
 

@@ -26,6 +26,8 @@ from .crc32c import crc32c
 from .protobuf import ProtobufError, Region
 
 SEGMENT_SIZE = 64_000_000
+#: Ten times what SwarmKit allows a transaction (manager/state/store/memory.go, MaxTransactionBytes).
+_LARGEST_RECORD = 16 << 20
 
 METADATA = 1
 ENTRY = 2
@@ -209,6 +211,8 @@ def frame_at(file: t.BinaryIO, offset: int, size: int) -> tuple[int, int]:
 
 def parse_record(record: Region) -> tuple[int, int, bytes]:
     """Type, checksum and data of walpb.Record{type=1, crc=2, data=3}."""
+    if len(record) > _LARGEST_RECORD:
+        raise ProtobufError(f"it is larger than {_LARGEST_RECORD >> 20} MiB")
     if list(record.last) not in ([1, 2], [1, 2, 3]):
         raise ProtobufError("it does not consist of a type, a checksum and data")
     kind = record.integer(1)

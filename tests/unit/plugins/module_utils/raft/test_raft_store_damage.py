@@ -10,7 +10,9 @@ objects, without a word.
 from __future__ import annotations
 
 import dataclasses
+import os
 import shutil
+import tracemalloc
 from pathlib import Path
 from typing import Callable
 
@@ -425,3 +427,21 @@ def test_the_key_before_a_rotation_opens_the_state_before_it_only(engine: str, t
     shutil.copyfile(locked.path / NODE_KEY, rotated.path / NODE_KEY)
     facts = state_facts.check_state(rotated.path, unlock_key=locked.unlock_key, now=rotated.recorded, decode=True)
     assert facts.key_is_current is False
+
+
+def test_a_frame_that_claims_gigabytes_is_refused_unread(state: RealState) -> None:
+    (segment,) = wal.segments_from(state.path, 0)
+    end = log_of(state).records[-1].end
+    size = 1_500_000_000
+    fields = b"\x08\x02\x10\x01\x1a" + bytes([(size >> shift) & 0x7F | (shift < 28) << 7 for shift in range(0, 35, 7)])
+    length = len(fields) + size
+    head = length | (0x80 | -length % 8) << 56
+    write(segment.path, end, head.to_bytes(8, "little") + fields)
+    os.truncate(segment.path, 2_000_000_000)
+    tracemalloc.start()
+    try:
+        with pytest.raises(BadArchive, match=f"at offset {end}: .*larger than 16 MiB"):
+            log_of(state)
+        assert tracemalloc.get_traced_memory()[1] < 20_000_000
+    finally:
+        tracemalloc.stop()

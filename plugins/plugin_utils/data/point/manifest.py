@@ -478,6 +478,20 @@ class Point:
     def images_by_id(self) -> dict[str, SavedImage]:
         return {image.id: image for image in reversed(self.images)}
 
+    def images_like(self, image: SavedImage) -> list[SavedImage]:
+        """The saved images with the ID of this one, or one of its digests, in the order of the manifest."""
+        places = {place for name in (image.id, *(image.digests or ())) for place in self._image_places.get(name, ())}
+        return [self.images[place] for place in sorted(places)]
+
+    @functools.cached_property
+    def _image_places(self) -> dict[str, list[int]]:
+        """For each ID and digest, the indexes of the saved images that have it."""
+        found = collections.defaultdict(list)
+        for place, image in enumerate(self.images):
+            for name in (image.id, *(image.digests or ())):
+                found[name].append(place)
+        return dict(found)
+
     @property
     def services_needing_images(self) -> set[str]:
         """The services whose newest saved image is kept and restored, even if only an older point has it."""

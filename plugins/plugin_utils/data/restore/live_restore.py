@@ -119,7 +119,10 @@ class LiveRestore:
         steps = (self._step(service) for service in swarm.services.values())
         self.services = [step for step in steps if step]
         self._require_no_running_job()
-        self.targets = [dataclasses.replace(target, tasks=tuple(self._tasks_on(target))) for target in self.targets]
+        planned = {step.id: step.nodes for step in self.services}
+        self.targets = [
+            dataclasses.replace(target, tasks=tuple(self._tasks_on(target, planned))) for target in self.targets
+        ]
 
     # -- where the data goes -------------------------------------------------------------------------------------
 
@@ -250,10 +253,9 @@ class LiveRestore:
         here = (target.data for target in self._targets_near[service.name] if target.host == host)
         return node is not None and any(self._mounts(service, slot, node, data) for data in here)
 
-    def _tasks_on(self, target: RestoreTarget) -> t.Iterator[str]:
+    def _tasks_on(self, target: RestoreTarget, planned: t.Mapping[str, t.Sequence[str]]) -> t.Iterator[str]:
         """The replicas that will start on a target, as SERVICE.SLOT. They may have swapped nodes since the backup."""
         node = self._node_of[target.host]
-        planned = {step.id: step.nodes for step in self.services}
         for service in self._swarm.mounts.near(target.data, node):
             for slot, node_id in enumerate(planned.get(service.facts.id, ()), 1):
                 if node_id == node.id and not service.is_global and self._mounts(service, slot, node, target.data):

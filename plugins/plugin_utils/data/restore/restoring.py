@@ -79,12 +79,10 @@ def image_step(point: Point, image: SavedImage) -> ImageStep:
 
 def _variants(point: Point, image: SavedImage) -> list[ImageVariant]:
     """The saved images of other architectures with the same ID or digest."""
-    digests = set(image.digests or ())
     return [
         ImageVariant(other.architecture, other.snapshot, other.size)
-        for other in point.images
+        for other in point.images_like(image)
         if other.architecture not in ("", image.architecture)
-        and (other.id == image.id or digests.intersection(other.digests or ()))
     ]
 
 

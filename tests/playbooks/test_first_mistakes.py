@@ -38,3 +38,9 @@ def test_an_upper_case_variable_of_an_ini_inventory_gets_a_warning(site):
     inventory.write_text("[all:vars]\nBACKUP_KEEP=30\n")
     run = site.play("backup", f"--inventory={inventory}", "--check")
     assert "Did you mean backup_keep?" in " ".join(run.output.split()), run.output
+
+
+def test_a_report_without_a_directory_is_refused(site):
+    run = site.play("report", "--check")
+    assert run.status == 2 and "report_directory is not set" in run.output, run.output
+    assert site.play("report", "--check", f"report_directory={site.controller}").status == 0

@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, size_text
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_text, moment, moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryEvent, HistoryResult
@@ -136,6 +137,8 @@ def written(play: Play) -> Plan:
 def _place(play: Play, hosts: t.Sequence[str]) -> tuple[str, str]:
     """Return the host and the directory of the page that shows these hosts."""
     options = play.for_hosts(hosts).options_for(ReportOptions)
+    if not options.directory:
+        raise Refused("write the report", "report_directory is not set", "Add -e report_directory=DIRECTORY")
     return options.host, options.directory
 
 

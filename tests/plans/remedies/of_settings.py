@@ -61,3 +61,9 @@ tested_by(
     f"{SETTINGS}/removed_names.py",
     "after copying the keys",
 )
+tested_by(
+    "tests/playbooks/test_first_mistakes.py::test_a_report_without_a_directory_is_refused",
+    "plugin_utils/plans/report.py",
+    "report_directory is not set",
+    "-e report_directory=DIRECTORY",
+)

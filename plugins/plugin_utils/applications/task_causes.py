@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import restart_condition, restart_policy
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_errors import MISSING_IMAGE
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_problems import POOL_OVERLAPS, TaskProblem
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import NetworkInfo, ServiceInfo
@@ -35,7 +36,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_re
     FULL_NETWORK,
     JUST_STARTING,
     LIST_TASKS,
-    MISSING_IMAGE,
     OVERLAP,
     OVERLOOKED,
     STILL_STARTING,

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import re
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_errors import MISSING_IMAGE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import FREE_SPACE_SAFELY
 
 
@@ -20,13 +21,6 @@ class Remedy:
     with_data: str = ""
 
 
-#: What Docker says of an image that a node neither has nor can pull. From 29.7 on, a task has the error of the pull itself
-#: (moby daemon/cluster/executor/container). The pattern also matches a message that a finding quotes.
-MISSING_IMAGE = (
-    "No such image|pull access denied|manifest unknown|no matching manifest|failed to resolve reference"
-    "|error from registry|error pulling image"
-    '|(^|")(unauthorized|denied:|toomanyrequests|(Get|Head) "https?://[^/]+/v2/|received unexpected HTTP status)'
-)
 _LOG_IN = "docker login, then: {update} --with-registry-auth --force {service}"
 _OTHER_PLATFORM = Remedy("Use an image for the platform of the nodes")
 #: For the messages that match MISSING_IMAGE. The first match counts.

@@ -10,7 +10,7 @@ import re
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.task_remedies import MISSING_IMAGE
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_errors import MISSING_IMAGE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import MovedTags

@@ -29,6 +29,7 @@ from ...engine.running_tasks import (
     running_tasks,
     with_true_counts,
 )
+from ...engine.task_errors import MISSING_IMAGE
 from ...errors import EngineError, QuorumLost, TimedOut, Unsettled
 from ...host.listening import listening_ports
 from ...module import Host
@@ -39,7 +40,7 @@ from ..hosts.read_storage import read_storage
 
 #: Seconds after which a task for which the scheduler finds no node is given up. Four heartbeats of a returning node.
 _UNSCHEDULABLE = 2 * PROBATION
-_LACKING = re.compile("No such image|pull access denied|failed to resolve reference|bind source path does not exist")
+_LACKING = re.compile(f"{MISSING_IMAGE}|bind source path does not exist")
 
 
 @dataclasses.dataclass(frozen=True)

@@ -190,6 +190,8 @@ def test_the_inspection_can_wait_for_the_end_of_a_probation(swarm, monkeypatch, 
     [
         ({"id-db": ["id-w1"]}, 1, "No such image: db:1", False),
         ({"id-db": ["id-w1"]}, 1, 'invalid mount config for type "bind": bind source path does not exist: /a', False),
+        ({"id-db": ["id-w1"]}, 1, "manifest unknown", False),
+        ({"id-db": ["id-w1"]}, 1, "unauthorized: authentication required", False),
         ({"id-db": ["id-w1", "id-new"]}, 1, "No such image: db:1", True),
         ({"id-db": ["id-w1"]}, 600, "No such image: db:1", True),
         ({"id-db": ["id-w1"]}, 1, "network sandbox join failed", True),

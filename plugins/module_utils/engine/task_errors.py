@@ -1,0 +1,14 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Patterns for the errors of tasks that both a node and the controller recognize."""
+
+from __future__ import annotations
+
+#: What Docker says of an image that a node neither has nor can pull. From 29.7 on, a task has the error of the pull itself
+#: (moby daemon/cluster/executor/container). The pattern also matches a message that a finding quotes.
+MISSING_IMAGE = (
+    "No such image|pull access denied|manifest unknown|no matching manifest|failed to resolve reference"
+    "|error from registry|error pulling image"
+    '|(^|")(unauthorized|denied:|toomanyrequests|(Get|Head) "https?://[^/]+/v2/|received unexpected HTTP status)'
+)

@@ -97,9 +97,7 @@ def test_health_names_the_ports_that_a_join_does_not_need(lab, playbook):
         allow(lab, named_ports(remedy))
         return named_ports(remedy)
 
-    assert follow_remedy() == {"7946/tcp", "7946/udp"}
-    scene.wait_for_peers()  # until then, no node sends a packet to the other's data path port
-    assert not overlay_works(lab)
-    assert follow_remedy() == {"4789/udp"}
+    assert follow_remedy() == {"7946/tcp", "7946/udp", "4789/udp"}
+    scene.wait_for_peers()
     wait_until(lambda: overlay_works(lab), timeout=60, what="a packet to cross the overlay network", interval=2)
     assert scene.findings() == {}

@@ -111,7 +111,7 @@ def _gossip_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
         view = split.outsider
         other = split.reference.host
         remedy = restart_engine(seen, view.host)
-        yield _absence(view.host, other, split.tests, remedy, hosts=(view.host, other))
+        yield _absence(seen, view.host, other, split.tests, remedy, hosts=(view.host, other))
     for view in views.displaced:
         message = (
             "the engine has dropped itself from its gossip peers, as when a clone has used its address, so it does not "
@@ -133,10 +133,12 @@ def _problems_outside_the_play(seen: Observation, views: Views) -> t.Iterator[Pr
         if node is None or (info and not info.is_silent) or (info and test.port_error):
             continue  # its engine or its host is down, which the swarm has not noticed yet
         remedy = "Run on an inventory that has this node: ansible-playbook quorate.swarm.bring_nodes_back"
-        yield _absence(seen.name_of(node), manager.host, [test], remedy, hosts=(manager.host,))
+        yield _absence(seen, seen.name_of(node), manager.host, [test], remedy, hosts=(manager.host,))
 
 
-def _absence(name: str, other: str, tests: t.Sequence[AbsentPeer], restart: str, *, hosts: tuple[str, ...]) -> Problem:
+def _absence(
+    seen: Observation, name: str, other: str, tests: t.Sequence[AbsentPeer], restart: str, *, hosts: tuple[str, ...]
+) -> Problem:
     """Explain why a node is no gossip peer of another."""
     closed = next((test for test in tests if test.port_error), None)
     if any(test.other_keys for test in tests):
@@ -146,7 +148,7 @@ def _absence(name: str, other: str, tests: t.Sequence[AbsentPeer], restart: str,
     elif closed:
         kind = GOSSIP_BLOCKED
         cause = f"port {GOSSIP_PORT}/tcp of {closed.address} is blocked ({closed.port_error})"
-        remedy = f"Allow {GOSSIP_PORT}/tcp and {GOSSIP_PORT}/udp between the nodes, {IN_FIREWALLS}"
+        remedy = f"Allow {seen.gossip_remedy_ports} between the nodes, {IN_FIREWALLS}"
     else:
         kind = PEER_MISSING
         remedy = restart

@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import eligible_nodes
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import by_service
-from ansible_collections.quorate.swarm.plugins.module_utils.results.info import ApplicationsInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import GOSSIP_PORT, ApplicationsInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import TaskData, locate_data
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
@@ -26,6 +26,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of
+
+_DEFAULT_DATA_PATH_PORT = 4789
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,6 +41,17 @@ class Observation:
     def nodes(self) -> list[Node]:
         """The nodes of the swarm. Empty without a leader."""
         return self.swarm.view.nodes
+
+    @property
+    def data_path_port(self) -> int:
+        """The UDP port of the overlay networks."""
+        cluster = self.swarm.view.facts.cluster
+        return (cluster.data_path_port if cluster else 0) or _DEFAULT_DATA_PATH_PORT
+
+    @property
+    def gossip_remedy_ports(self) -> str:
+        """The ports to open if gossip is blocked. Without gossip, nothing tests that of the data path, so it is among them."""
+        return f"{GOSSIP_PORT}/tcp, {GOSSIP_PORT}/udp and {self.data_path_port}/udp"
 
     @property
     def applications(self) -> ApplicationsInfo | None:

@@ -21,7 +21,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addres
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import LEADERLESS
 
-_DEFAULT_DATA_PATH_PORT = 4789
 _MEMBER = ("manager", "worker")
 
 
@@ -54,7 +53,6 @@ def blocked_links(context: Context) -> list[Link]:
         GOSSIP: _members(context, GOSSIP),
         OVERLAY: _members(context, OVERLAY),
     }
-    data_path_port = (context.cluster.data_path_port if context.cluster else 0) or _DEFAULT_DATA_PATH_PORT
     links = []
     for host, info in sorted(context.swarm.infos.items()):
         earlier = {(probe.purpose, probe.address) for probe in _failures(context.play.infos[host])}
@@ -62,7 +60,7 @@ def blocked_links(context: Context) -> list[Link]:
             target = listeners.get(probe.purpose, {}).get(probe.address)
             if target and target.host != host and (probe.purpose, probe.address) in earlier:
                 source = _peer(host, info, probe.purpose)
-                port = probe.port or data_path_port
+                port = probe.port or context.data_path_port
                 links.append(Link(probe.purpose, source, target, port, probe.protocol, probe.error))
     return links
 

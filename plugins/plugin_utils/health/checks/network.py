@@ -148,24 +148,22 @@ def _blocked(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None
 def _link_remedy(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None) -> str:
     if remedy := bridge_remedy(seen.swarm.infos, links):
         return remedy
-    remedy = _opening(links, culprit)
+    remedy = _opening(seen, links, culprit)
     if links[0].purpose == OVERLAY and culprit and culprit.host:  # a lost ping does not prove a closed port
         remedy += f". If no firewall is in the way, {renew_endpoints(seen, culprit.host)}"
     return remedy
 
 
-def _opening(links: t.Sequence[Link], culprit: LinkEnd | None) -> str:
+def _opening(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None) -> str:
     """The remedy that opens a port in the firewall.
 
     It names the addresses, because VXLAN is not authenticated and must not be open to everybody.
     """
-    purpose = links[0].purpose
-    port = links[0].port
-    protocols = ("tcp", "udp") if purpose == GOSSIP else (links[0].protocol,)
+    first = links[0]
+    ports = seen.gossip_remedy_ports if first.purpose == GOSSIP else f"{first.port}/{first.protocol}"
     ends = [*filter(None, [culprit]), *(end for link in links[:_MOST_LISTED] for end in (link.source, link.target))]
     addresses = list(dict.fromkeys(end.address or end.name for end in ends))
     last = "the other nodes" if len(links) > _MOST_LISTED else addresses.pop()
-    ports = " and ".join(f"{port}/{protocol}" for protocol in protocols)
     return f"Allow {ports} between {', '.join(addresses)} and {last}, {IN_FIREWALLS}"
 
 

@@ -51,7 +51,7 @@ def first(infos: Infos, **options: Any) -> dict[str, str]:
     return dict(judge(infos, **options)["swarms"][0]["findings"][0])
 
 
-@pytest.mark.parametrize(("purpose", "port"), [("gossip", "7946/tcp and 7946/udp"), ("overlay", "4789/udp")])
+@pytest.mark.parametrize(("purpose", "port"), [("gossip", "7946/tcp, 7946/udp and 4789/udp"), ("overlay", "4789/udp")])
 def test_the_node_that_all_failures_share_is_named_once(purpose: str, port: str) -> None:
     infos = with_worker(m1=[probe(purpose, W1), probe(purpose, M2, "")], m2=[probe(purpose, W1)])
     assert named(judge(infos)) == [(f"{purpose}_port_blocked", "warning", "w1")]

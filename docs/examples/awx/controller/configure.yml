@@ -1,5 +1,6 @@
 ---
 # Creates the AWX resources. Run it once, and after every change of settings.yml or surveys.yml:
+#   ansible-galaxy collection install awx.awx
 #   export CONTROLLER_HOST=https://awx.example.com CONTROLLER_OAUTH_TOKEN=...
 #   export SWARM_SSH_KEY="$(cat id_ed25519)" SWARM_VAULT_PASSWORD=... SWARM_NOTIFY_URL=...
 #   export SWARM_HEARTBEAT_BACKUP=... SWARM_HEARTBEAT_BACKUP_DATA=... SWARM_HEARTBEAT_VERIFY_DATA=...  # optional

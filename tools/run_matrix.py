@@ -188,7 +188,7 @@ def galaxy_cells() -> Iterator[Cell]:
     def check() -> tuple[Outcome, str]:
         galaxy = environment("galaxy")
         source = stage(MATRIX / "galaxy-source")
-        with (source / "galaxy.yml").open("a") as metadata:  # the importer requires this key
+        with (source / "galaxy.yml").open("a") as metadata:  # the importer requires this key, and a publisher adds it
             metadata.write("repository: https://git.example.com/quorate.swarm\n")
         tarball = build(MATRIX, source)
         path = f"{galaxy / 'bin'}{os.pathsep}{tool_environment()['PATH']}"
@@ -199,7 +199,12 @@ def galaxy_cells() -> Iterator[Cell]:
             raise StepFailed("\n".join(complaints or [output]) + "\n")
         return Outcome(), f"galaxy-importer {version_in(galaxy, 'galaxy-importer')}"
 
-    yield Cell("galaxy", "import", "no error, no warning, ansible-lint of the tarball included", check)
+    yield Cell(
+        "galaxy",
+        "import",
+        "a copy with a placeholder in `repository`, which the tarball lacks: no error, no warning",
+        check,
+    )
 
 
 #: Cells that need root come last.

@@ -37,6 +37,7 @@ SLOW_FILES = (
     "data/backup/test_suspects.py",
     "data/point/test_released_points.py",
     "data/point/test_verification_record.py",
+    "data/removal/test_busy_day.py",
     "data/removal/test_point_retention.py",
     "data/sources/test_recipe_scripts.py",
     "data/stored/test_damage_check.py",

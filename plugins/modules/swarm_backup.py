@@ -85,6 +85,7 @@ options:
       - Number of this manager's archives to keep in O(directory), including the new one. By default all are kept.
       - 'Also accepts the retention rules of M(quorate.swarm.swarm_archive_copy), such as C({"keep_hourly": 24,
         "keep_daily": 14}).'
+      - V(auto) keeps the last 14, 14 daily, 8 weekly and 12 monthly ones.
       - Only archives made with the same O(method) and the same rules are counted and removed.
       - If the swarm has not changed, the new archive replaces the previous one, unless you keep archives by period.
       - Archives dated after the new one were made while a clock was ahead. They are kept and not counted.

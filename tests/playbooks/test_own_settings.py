@@ -34,8 +34,8 @@ def kept_archives(site, options=None, **keywords):
     ("variables", "expected"),
     [
         ({}, "30"),
-        ({"backup_keep": 14}, "14"),
-        pytest.param({"swarm_unrelated_variables": ["backup_keep"]}, "14", marks=thorough),
+        ({"backup_keep": "auto"}, "auto"),
+        pytest.param({"swarm_unrelated_variables": ["backup_keep"]}, "auto", marks=thorough),
     ],
 )
 def test_a_wrappers_default_ranks_between_ours_and_every_other_source(site, variables, expected):
@@ -58,7 +58,7 @@ def test_a_wrappers_default_ranks_between_ours_and_every_other_source(site, vari
 )
 def test_a_value_that_equals_our_default_still_overrides_a_wrappers_default(site, source):
     def given_in(place):
-        return {"backup_keep": 14} if place == source else {"unused": 0}
+        return {"backup_keep": "auto"} if place == source else {"unused": 0}
 
     (site.world.folder / "group_vars").mkdir()
     (site.world.folder / "group_vars/all.yml").write_text(json.dumps(given_in("group_vars")))
@@ -72,7 +72,7 @@ def test_a_value_that_equals_our_default_still_overrides_a_wrappers_default(site
     roles = ["other", {"role": "wrapper", **given_in("role_parameter")}]
     files = [["absent.yml", "{{ inventory_hostname }}.yml"]]
     kept, output = back_up(site, given_in("extra_vars"), roles=roles, vars_files=files)
-    assert kept == ["14"]
+    assert kept == ["auto"]
     assert "defaults of the role" not in output
 
 
@@ -80,7 +80,7 @@ def test_a_wrappers_invalid_defaults_are_ignored_with_a_warning(site):
     defaults = {"backup_method": "rsync", "backup_keep": "7 days", "backup_hosts": "{{ defined_later }}"}
     write_role(site, "nightly", defaults=defaults, tasks=[role_task("include_role", "backup")])
     kept, output = back_up(site, roles=["nightly"])
-    assert kept == ["14"]
+    assert kept == ["auto"]
     for name in defaults:
         assert f"ignores {name} in the defaults of the role nightly" in output
     assert "add its name to swarm_unrelated_variables" in output
@@ -98,7 +98,7 @@ def test_a_wrappers_invalid_default_for_an_included_role_is_ignored(site):
 
 def test_another_role_of_the_play_does_not_set_our_options(site):
     write_role(site, "wrapper", defaults={"backup_keep": 1}, tasks=[role_task("include_role", "backup")])
-    assert kept_archives(site, roles=["wrapper"], tasks=[role_task("include_role", "backup")]) == ["1", "14"]
+    assert kept_archives(site, roles=["wrapper"], tasks=[role_task("include_role", "backup")]) == ["1", "auto"]
 
 
 def test_a_setting_can_refer_to_the_users_loop_item_and_variables(site):

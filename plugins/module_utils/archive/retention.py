@@ -13,6 +13,7 @@ import typing as t
 
 from ..errors import Refused
 from ..moment import is_past, moment
+from ..parsing.destinations import DEFAULT_RETENTION
 from .manifest import ENCRYPTED, cluster_of_name, time_of_name
 
 #: The retention rules, named as in restic, each with the strftime format of its period.
@@ -26,6 +27,10 @@ KEEP: dict[str, str] = {
 }
 #: The series of what was stored before rules were recorded.
 UNRECORDED = "unrecorded"
+#: Until release 1.5.0, the default retention and an explicit keep_last: 14 shared this series. Both go on pruning it,
+#: and neither adds to it: the default would otherwise thin out what the explicit rule has stored since.
+_FORMER_DEFAULT = "last14"
+_EXPLICIT_LAST_14 = "last14-only"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,7 +54,9 @@ def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "parse the rete
 
 
 def rules_of(keep: t.Any) -> dict[str, int]:
-    """The rules in the option `keep` of a backup: a number of the newest archives, or rules by their names."""
+    """The rules in the option `keep` of a backup: auto, a number of the newest archives, or rules by their names."""
+    if keep == "auto":
+        return dict(DEFAULT_RETENTION)
     attempted = "parse the option keep"
     given = keep if isinstance(keep, dict) else {"keep_last": keep}
     unknown = sorted(str(name) for name in given if name not in KEEP)
@@ -64,7 +71,14 @@ def rules_of(keep: t.Any) -> dict[str, int]:
 def series_of(rules: t.Mapping[str, int]) -> str:
     """The name under which these rules are recorded, such as last8-hourly24-daily7. It is valid in tags and file names."""
     parts = [f"{name[len('keep_') :]}{rules[name]}" for name in KEEP if rules.get(name)]
-    return "-".join(parts) or "all"
+    name = "-".join(parts) or "all"
+    return _EXPLICIT_LAST_14 if name == _FORMER_DEFAULT else name
+
+
+def series_pruned_by(rules: t.Mapping[str, int]) -> set[str]:
+    """The names of the series to which a run applies these rules: their own, and any that they have inherited."""
+    own = series_of(rules)
+    return {own, _FORMER_DEFAULT} if own in (series_of(DEFAULT_RETENTION), _EXPLICIT_LAST_14) else {own}
 
 
 def adopts_unrecorded(rules: t.Mapping[str, int], created: t.Mapping[str, str], has_other_series: bool) -> bool:
@@ -128,7 +142,7 @@ def plan_pruning(
         may_adopt: False if an archive's series could not be read. The unrecorded ones may belong to that series.
     """
     comparable = {path: name for path, name in series.items() if _has_same_swarm_and_encryption(path, like)}
-    names = {series_of(rules)}
+    names = series_pruned_by(rules)
     unrecorded = {
         path: time_of_name(path)
         for path, name in comparable.items()

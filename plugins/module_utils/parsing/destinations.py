@@ -23,8 +23,8 @@ from .text import trimmed, unquoted
 LOCATIONS = ("directory", "repository", "repository_file")
 #: The keys that give the nodes their own access to a backend.
 NODE_KEYS = ("node_repository", "node_environment")
-#: How many backups a destination keeps that is only a path.
-_KEEP_LAST = 14
+#: The retention of a destination that is only a path, and of the archives on a manager.
+DEFAULT_RETENTION = {"keep_last": 14, "keep_daily": 14, "keep_weekly": 8, "keep_monthly": 12}
 _CREDENTIALS = re.compile(r"(\w[\w+.-]*://[^/\s:]*):[^/\s]+@")
 #: What -e makes of a dictionary or of quotes that were typed wrongly.
 _FRAGMENT = re.compile(r"""[{"'`\u2018-\u201f]|(host|directory|repository|password)(_file)?=""")
@@ -49,7 +49,7 @@ def parse_destination(value: object, attempted: str, *, host_of_path: str = "") 
     """Return the keys of a destination that are set, validated and typed. Keys that are unknown here are passed on.
 
     Args:
-        value: A dictionary, its JSON, or a path, which is a directory that keeps the newest 14 backups.
+        value: A dictionary, its JSON, or a path, which is a directory with the default retention.
         attempted: For errors.
         host_of_path: The key host of a destination that is only a path.
 
@@ -150,7 +150,7 @@ def _as_dictionary(value: object, attempted: str, host_of_path: str) -> dict[str
     if BACKEND.match(text):
         cause = "it is the address of a restic repository, but has no password"
         raise Refused(attempted, cause, "Give a dictionary with repository and password")
-    return {**({"host": host_of_path} if host_of_path else {}), "directory": text, "keep_last": _KEEP_LAST}
+    return {**({"host": host_of_path} if host_of_path else {}), "directory": text, **DEFAULT_RETENTION}
 
 
 def _require_access_for_nodes(value: t.Mapping[str, t.Any], attempted: str) -> None:

@@ -4,5 +4,5 @@ backup_cluster_id: ""
 backup_method: auto
 backup_managers_take_traffic: true
 backup_allow_control_plane_outage: false
-backup_keep: 14
+backup_keep: auto
 backup_leader: step_down

@@ -42,15 +42,16 @@ argument_specs:
         default: false
       backup_keep:
         description:
-          - Archives to keep on each manager, as a number or as retention rules. Cold and hot backups are counted
-            separately.
+          - Archives to keep on each manager, as a number, as retention rules, or V(auto) for the default retention.
+            Cold and hot backups are counted separately.
+          - V(auto) keeps the last 14, 14 daily, 8 weekly and 12 monthly ones.
           - >-
             An example of rules is C({"keep_hourly": 24, "keep_daily": 14}).
           - An empty value keeps all archives.
           - Archives that were made with another value are left alone, unless C(swarm_prune_all_series) is set.
-          - If the swarm has not changed, the new archive replaces the previous one, unless you keep archives by period.
+          - With a number, the new archive replaces the previous one if the swarm has not changed.
         type: raw
-        default: 14
+        default: auto
       backup_leader:
         description:
           - How a cold backup treats the leader of several managers.

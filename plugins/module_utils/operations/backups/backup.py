@@ -12,6 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ...archive import former_snapshot, pruning, verification, writing
+from ...archive.listing import list_archives
 from ...archive.manifest import archive_name
 from ...archive.retention import rules_of, series_of
 from ...engine.model import Node
@@ -20,9 +21,11 @@ from ...engine.survey import survey, wait_until_settled
 from ...errors import (
     BadArchive,
     NotAManager,
+    Refused,
     SwarmError,
     Unsettled,
 )
+from ...listing import mebibytes_text
 from ...module import Host
 from ...moment import moment_text
 from ...raft.store import RaftContents
@@ -98,7 +101,7 @@ class Backup:
         require_own_state(self.state.path, self.source.cluster, node)
         self.source.verify_key()
         require_private_directory(self.directory)
-        self.state.require_room(archives=self.directory)
+        self._require_room()
         if self.is_cold:
             require_engine_service(self.host)
             require_startable(self.host, attempted=f"stop the manager {node.name} for a backup")
@@ -109,6 +112,20 @@ class Backup:
             step_down_through(self.params["peer_docker_host"], self.host, node, check=True)
         self.created = moment_text()
         return self.directory / archive_name(cluster=self.source.cluster.id, node=node.id, created=self.created)
+
+    def _require_room(self) -> None:
+        """Refuse a backup that would fill a disk, and say how much of it the earlier archives take."""
+        try:
+            self.state.require_room(archives=self.directory)
+        except Refused as error:
+            sizes = [archive.size for archive in list_archives(self.directory)] if self.directory.is_dir() else []
+            if not sizes or "needed" not in error.details:
+                raise
+            remedy = (
+                f"{error.remedy}. The archives in {self.directory} take {mebibytes_text(sum(sizes))}. "
+                "If you delete old ones, also set backup_keep to a smaller number"
+            )
+            raise Refused(error.attempted, error.cause, remedy, **error.details) from error
 
     def _require_may_stop(self, nodes: t.Sequence[Node], node: Node) -> None:
         """Refuse a stop that would overlap with another run, or cost the quorum."""

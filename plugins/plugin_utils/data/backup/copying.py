@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
     ResticProgram,
     secrets_in,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_of
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_pruned_by
 from ansible_collections.quorate.swarm.plugins.module_utils.data.progress import line_by_line
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
@@ -200,7 +200,8 @@ class _Update:
         if not missing or not rules:
             return newest_first(missing)
         newest = newest_first(self._source.sound.contents)[0]
-        series = (point for point in self._listing.points if self._takes_all or point.series == series_of(rules))
+        own_series = series_pruned_by(rules)
+        series = (point for point in self._listing.points if self._takes_all or point.series in own_series)
         judgement = Judgement(self._source.judgement.review)  # the damage of the source is not that of the copy
         kept = SoundPoints(self._target, self._listing, (point for point in series if point.id <= newest.id), judgement)
         verdict = retention.judge({**kept.contents, **missing}, self._source.catalog.read(newest), rules, judgement)

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention im
     adopts_unrecorded,
     kept_by,
     series_of,
+    series_pruned_by,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import (
@@ -69,7 +70,7 @@ class Series:
         Points that are dated after the new one are in neither list: a clock was wrong.
         """
         older = [point for point in older if point.cluster_id == new.cluster_id and point.id < new.id]
-        names = {series_of(rules)}
+        names = series_pruned_by(rules)
         unrecorded = {point.id: point.created for point in older if not point.series}
         if adopts_unrecorded(rules, unrecorded, any(point.series not in ("", *names) for point in older)):
             names.add("")

@@ -16,6 +16,6 @@ class BackupOptions:
     method: t.Literal["auto", "cold", "hot"] = "auto"
     managers_take_traffic: bool = True
     allow_control_plane_outage: bool = False
-    keep: t.Any = 14
+    keep: t.Any = "auto"
     leader: t.Literal["refuse", "step_down", "stop"] = "step_down"
     settle_timeout: int | None = None

@@ -126,7 +126,8 @@ def test_copies_of_a_clock_that_was_ahead_stay_and_do_not_count() -> None:
     ("rules", "series"),
     [
         ({}, "all"),
-        ({"keep_last": 14, "keep_daily": 0}, "last14"),
+        ({"keep_last": 7, "keep_daily": 0}, "last7"),
+        ({"keep_last": 14}, "last14-only"),
         ({"keep_daily": 7, "keep_last": 8, "keep_hourly": 24}, "last8-hourly24-daily7"),
         ({"keep_monthly": 12, "keep_weekly": 4}, "weekly4-monthly12"),
     ],
@@ -175,6 +176,27 @@ def test_ten_days_of_the_manuals_two_schedules_keep_the_history_of_both() -> Non
     expected |= {f"2026-03-{day:02}T23:45:00Z" for day in range(4, 11)}
     expected |= {f"2026-03-{day:02}T02:05:00Z" for day in range(1, 11)}
     assert set(stored) == set(map(name, expected))
+
+
+def test_the_default_takes_nothing_from_an_explicit_rule_that_equals_the_former_default() -> None:
+    stored = {name(moment_text(START - 86400 * age)): "last14" for age in range(1, 15)}
+    weekly = [START + 7 * 86400 * week + 60 for week in range(30)]
+    for day in range(30 * 7):
+        run(stored, START + 86400 * day, module.rules_of("auto"))
+        if day % 7 == 0:
+            run(stored, weekly[day // 7], {"keep_last": 14})
+    assert {name(moment_text(seconds)) for seconds in weekly[-14:]} <= stored.keys()
+    assert "last14" not in stored.values()
+
+
+@pytest.mark.parametrize(
+    ("keep", "series", "left"),
+    [(14, "last14", 14), (13, "last14", 21), ("auto", "last14", 14), ("auto", "last15", 21), ("auto", "all", 21)],
+)
+def test_only_the_former_default_is_inherited(keep: Any, series: str, left: int) -> None:
+    stored = {name(moment_text(START + minute * 60)): series for minute in range(20)}
+    run(stored, START + 3600, module.rules_of(keep))
+    assert len(stored) == left
 
 
 def kept_alone(times: list[float], rules: dict[str, int]) -> set[str]:

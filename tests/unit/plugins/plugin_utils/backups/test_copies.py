@@ -70,7 +70,13 @@ def test_no_secret_is_in_the_plan() -> None:
 
 
 def test_options_of_a_place() -> None:
-    assert module.place_options("/b") == {"directory": "/b", "keep_last": 14}
+    assert module.place_options("/b") == {
+        "directory": "/b",
+        "keep_last": 14,
+        "keep_daily": 14,
+        "keep_weekly": 8,
+        "keep_monthly": 12,
+    }
     given = {**RESTIC, "host": "store", "keep_last": None, "environment": {"GOGC": 20}}
     assert module.place_options(given) == {**RESTIC, "environment": ["GOGC=20"]}
 

@@ -6,10 +6,13 @@ from __future__ import annotations
 
 import dataclasses
 import errno
+import io
 import json
 import re
+import shutil
 import stat
 import tarfile
+import types
 from pathlib import Path
 from typing import Any, Callable
 
@@ -640,6 +643,18 @@ def test_room_for_the_copy_and_the_archive_is_asked_for_first(world: World, monk
     monkeypatch.setattr(world.host.state, "require_room", require_room)
     refused(world, Refused)
     assert asked == [world.directory]
+
+
+def test_archives_never_take_the_reserve_of_the_disk(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    world.directory.mkdir(mode=0o700, exist_ok=True)
+    with tarfile.open(world.directory / "swarm_blue_m1_20260101T000000Z.tar.gz", "w:gz", compresslevel=0) as archive:
+        member = tarfile.TarInfo("swarm/state.json")
+        member.size = 3 << 20
+        archive.addfile(member, io.BytesIO(bytes(member.size)))
+    monkeypatch.setattr(shutil, "disk_usage", lambda path: types.SimpleNamespace(free=256 << 20))
+    with pytest.raises(Refused, match=f"The archives in {world.directory} take 3 MiB.*backup_keep"):
+        world.make()
+    assert world.effects == []
 
 
 def test_a_key_that_does_not_open_this_manager_again_is_refused(world: World) -> None:

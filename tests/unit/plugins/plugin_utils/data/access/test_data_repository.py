@@ -20,7 +20,7 @@ def test_a_path_is_a_directory_that_keeps_14_points(typed, monkeypatch):
     monkeypatch.setenv("HOME", "/srv")
     found = Repository.parse(typed)
     assert (found.location, found.is_directory, found.initialize) == ("/srv/data", True, True)
-    assert found.keep == {"keep_last": 14}
+    assert found.keep == {"keep_last": 14, "keep_daily": 14, "keep_weekly": 8, "keep_monthly": 12}
 
 
 @pytest.mark.parametrize(

@@ -32,7 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
     entry_at,
     source_options,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
@@ -86,7 +86,7 @@ class ActionModule(ActionBase):
             return {**result, **answer}
         found = decode(FetchedArchive, answer)
         if is_latest(os.path.basename(archive)):
-            self._display.display(printable(f"  The latest archive is {found.name}"))
+            print_line(self._display, f"  The latest archive is {found.name}")
         path = found.path
         stays_on_host = to == here and not path.endswith(ENCRYPTED)
         if stays_on_host and path.startswith(options["folder"]):

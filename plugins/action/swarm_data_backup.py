@@ -26,7 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer_progress import follow_node
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.lost_copies import with_proven_losses
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
@@ -70,7 +70,7 @@ class ActionModule(FirstContactAction):
     def _transfer(self, options: Json, task_vars: t.Any) -> Json:
         def show(line: str) -> None:
             if not self._task.no_log:
-                self._display.display(printable(f"{self._task.delegate_to or task_vars['inventory_hostname']}: {line}"))
+                print_line(self._display, f"{self._task.delegate_to or task_vars['inventory_hostname']}: {line}")
 
         with follow_node(self._connection, show):
             return super()._execute(options, task_vars)

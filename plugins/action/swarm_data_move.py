@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import ModuleAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import forward
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 
 _RELAY = "relay the data through the controller"
 _OPEN_A_PORT = "Open a TCP port from the target to the source, and name it in move_data_port"
@@ -84,7 +84,7 @@ class ActionModule(ModuleAction):
 
     def _say(self, line: str) -> None:
         if not self._task.no_log:
-            self._display.display(f"  {printable(line)}")
+            print_line(self._display, f"  {line}")
 
 
 def _wait_timeout(options: Json) -> int:

@@ -12,6 +12,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor, Signal
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import (
     OPERATIONS,
@@ -73,5 +74,5 @@ class ActionModule(ActionBase):
             except SwarmError as error:
                 warnings.append(str(error))
         for line in () if warnings else sorted(lines):
-            self._display.display(f"  {line}")
+            print_line(self._display, f"  {line}")
         return {**result, "warnings": warnings}

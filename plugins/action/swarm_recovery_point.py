@@ -38,6 +38,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import ALLOW_NEW, Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence, reading, sharing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
@@ -180,7 +181,7 @@ def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool
             point.cluster_id,
             sheet_of(decode(Readiness, args["readiness"], "readiness") if args["readiness"] else None),
             create_temporary_directory,
-            lambda line: Display().display(printable(line)),
+            functools.partial(print_line, Display()),
             point.id,
         )
         known = _known_places(args, settings)

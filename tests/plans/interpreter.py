@@ -547,7 +547,7 @@ class Run:
         keywords = {"run_once": True, "no_log": False, "ignore_errors": False, "_parent": None}
         plugin._task = SimpleNamespace(args=options, check_mode=self.check, **keywords)
         plugin._templar = SimpleNamespace(template=lambda value: value)
-        plugin._display = SimpleNamespace(display=lambda line, color=None: self.output.append(line), verbosity=0)
+        plugin._display = SimpleNamespace(display=lambda line, **style: self.output.append(line), verbosity=0)
         plugin._loader = None
         with mock.patch.object(swarm_plan, "present", self._present):
             answer: Json = plugin.run(task_vars=variables)

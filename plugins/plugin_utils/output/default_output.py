@@ -16,6 +16,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import Digest, Part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.said import is_said
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.screen import COLORS, Screen, Tone
@@ -100,7 +101,7 @@ class DefaultOutput:
             self._screen.suggest(next_step)
 
     def _write(self, line: str, tone: Tone) -> None:
-        self._display.display(line, color=COLORS.get(tone))
+        print_line(self._display, line, COLORS.get(tone))
 
 
 def _kept_file() -> Path:

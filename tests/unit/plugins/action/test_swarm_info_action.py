@@ -379,7 +379,7 @@ def test_a_relayed_copy_is_followed_to_its_end_under_a_time_limit(monkeypatch):
     def run(state, **options):
         plugin = MoveRunner("swarm_data_move", {"state": state, **options}, answer)
         plugin._connection.transport, plugin._task.no_log = "ssh", False
-        plugin._display = SimpleNamespace(display=lines.append)
+        plugin._display = SimpleNamespace(display=lambda line, **style: lines.append(line))
         return plugin.run(task_vars={})
 
     def answer(options):

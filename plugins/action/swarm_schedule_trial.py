@@ -1,26 +1,34 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the module of the same name, and judges the output of its commands."""
+"""Chooses the default playbook and directory, runs the module of the same name, and judges its output."""
 
 from __future__ import annotations
 
+import dataclasses
+import posixpath
 import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.invocation import Invocation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import (
+    foresee_data_repository,
     given_settings,
     has_data_repository,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial, found_data_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import (
+    BACKUP,
+    BACKUP_DATA,
+    ScheduleTrial,
+    found_data_repository,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import refuse_removed, removed_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.unread_variables import project_directories
@@ -31,27 +39,52 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
-        is_local = self._connection.transport.rpartition(".")[2] == "local"
         try:
             trial = decode(ScheduleTrial, self._task.args)
-            settings = Settings.of(self, task_vars, role=trial.role)
-            refuse_removed(removed_names(settings).intersection(settings.extra_vars), f"schedule {trial.playbook}")
-            given = given_settings(settings, trial.role)
-            directories = project_directories() if is_local else []
-            options = {**self._task.args, "preflight": trial.preflight_arguments(given, directories)}
-            with ansible_internals.hide_raw_output(self):
-                answer = self._execute_module(module_args=options, task_vars=task_vars)
-            if answer.get("failed"):
-                return {**result, **answer}
-            own = Invocation.current()
-            remedy, caller = (own.remedy_for(trial), own.user) if is_local else ("", "")
-            tried = decode(ScheduleTrialResult, answer)
-            lines = trial.judge(tried, given, remedy, caller)
-            result["has_data_repository"] = found_data_repository(tried) or has_data_repository(settings)
+            trial = dataclasses.replace(trial, directory=trial.directory or self._default_directory(trial))
+            outcome = self._try(trial, task_vars) if trial.enabled else self._choose_without_trial(trial, task_vars)
         except SwarmError as error:
             if options_to_add := error.details.get("arguments"):  # in a result, its quotes would be escaped
-                self._display.display(printable(f"  To run Ansible as you do now, add: {options_to_add}"))
+                print_line(self._display, f"  To run Ansible as you do now, add: {options_to_add}")
             return {**result, **failure(error)}
-        for line in lines:
-            self._display.display(printable(f"  {task_vars['inventory_hostname']}: {line}"))
-        return {**result, "changed": False, "lines": lines}
+        for line in outcome.get("lines", ()):
+            print_line(self._display, f"  {task_vars['inventory_hostname']}: {line}")
+        return {**result, "changed": False, "directory": trial.directory, **outcome}
+
+    @property
+    def _caller(self) -> Invocation | None:
+        """How this run was started; None if the schedule is for another host."""
+        return Invocation.current() if self._connection.transport.rpartition(".")[2] == "local" else None
+
+    def _default_directory(self, trial: ScheduleTrial) -> str:
+        project = self._caller.project_for(trial) if self._caller else ""
+        return project or posixpath.dirname(trial.inventory)
+
+    def _choose_without_trial(self, trial: ScheduleTrial, task_vars: t.Any) -> Json:
+        playbook = trial.playbook
+        if not playbook:
+            settings = Settings.of(self, task_vars)
+            playbook = BACKUP_DATA if foresee_data_repository(settings, trial.arguments) else BACKUP
+        return {"lines": [], "playbook": playbook, "has_data_repository": False}
+
+    def _try(self, requested: ScheduleTrial, task_vars: t.Any) -> Json:
+        """Run the trial. Without a playbook, that of backup shows whether the scheduled run has a data repository."""
+        trial = dataclasses.replace(requested, playbook=requested.playbook or BACKUP)
+        settings = Settings.of(self, task_vars, role=trial.role)
+        refuse_removed(removed_names(settings).intersection(settings.extra_vars), f"schedule {trial.playbook}")
+        given = given_settings(settings, trial.role)
+        caller = self._caller
+        preflight = trial.preflight_arguments(given, project_directories() if caller else [])
+        with ansible_internals.hide_raw_output(self):
+            answer: Json = self._execute_module(
+                module_args={**encode(trial), "preflight": preflight}, task_vars=task_vars
+            )
+        if answer.get("failed"):
+            return answer
+        tried = decode(ScheduleTrialResult, answer)
+        has_repository = found_data_repository(tried) or has_data_repository(settings)
+        if has_repository and not requested.playbook:
+            return self._try(dataclasses.replace(requested, playbook=BACKUP_DATA), task_vars)
+        remedy, user = (caller.remedy_for(trial), caller.user) if caller else ("", "")
+        lines = trial.judge(tried, given, remedy, user)
+        return {"lines": lines, "playbook": trial.playbook, "has_data_repository": has_repository}

@@ -17,6 +17,11 @@ description:
 extends_documentation_fragment:
   - quorate.swarm.attributes
 options:
+  enabled:
+    description: With V(false), the action plugin only chooses the playbook and the directory, and runs nothing.
+    type: bool
+    default: true
+    version_added: 2.0.0
   method:
     description: What will start the command.
     type: str
@@ -27,7 +32,7 @@ options:
     type: str
     required: true
   directory:
-    description: Working directory.
+    description: Working directory. If it is empty, the action plugin chooses one.
     type: str
     required: true
   environment:
@@ -48,7 +53,7 @@ options:
     type: str
     required: true
   playbook:
-    description: Fully qualified name or absolute path of the playbook.
+    description: Fully qualified name or absolute path of the playbook. If it is empty, the action plugin chooses one.
     type: str
     required: true
   arguments:
@@ -77,6 +82,8 @@ EXAMPLES = r"""
 RETURN = r"""
 lines: {description: What the trial has shown., returned: success, type: list, elements: str}
 has_data_repository: {description: Whether C(swarm_data_repository) is set., returned: success, type: bool, version_added: 1.2.0}
+playbook: {description: The given or chosen playbook., returned: success, type: str, version_added: 2.0.0}
+directory: {description: The given or chosen directory., returned: success, type: str, version_added: 2.0.0}
 """
 
 import functools
@@ -88,6 +95,7 @@ from ..module_utils.module import Host, run
 from ..module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
 
 ARGUMENTS: dict[str, t.Any] = {
+    "enabled": {"type": "bool", "default": True},
     "method": {"type": "str", "choices": ["systemd", "cron"], "required": True},
     "user": {"type": "str", "required": True},
     "directory": {"type": "str", "required": True},

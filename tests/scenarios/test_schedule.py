@@ -41,6 +41,7 @@ VARIABLES: dict[str, Any] = {
     "schedule_arguments": ARGUMENTS,
     "schedule_random_delay": 0,
     "schedule_trial": False,
+    "schedule_playbook": "quorate.swarm.backup",
     "schedule_environment": {"ANSIBLE_FORCE_COLOR": "50% $no", "PATH": "/opt/te st/bin:/usr/bin:/bin"},
     "schedule_on_failure": "notify@%n.service",
 }

@@ -25,8 +25,6 @@ pytestmark = pytest.mark.sequence
 
 ROOT = Path(__file__).parents[2]
 SCHEDULE, CHECK = re.findall(r"```console\n(.*?)\n```", (ROOT / "docs/runbooks/schedule.md").read_text(), re.DOTALL)
-# A lab host lacks the programs of a controller for data, so it schedules the default playbook.
-SCHEDULE = SCHEDULE.replace(" -e schedule_playbook=quorate.swarm.backup_data", "")
 AS_OPS = "-e schedule_user=ops -e schedule_program=/home/ops/venv/bin/ansible-playbook"
 VAULT = ["--vault-password-file", "/home/ops/vault-password"]
 INSTALLED = "cat /etc/systemd/system/quorate-* /var/spool/cron/crontabs/* 2>/dev/null; true"
@@ -134,6 +132,17 @@ def test_cron_runs_a_job_that_has_passed_with_the_path_of_the_crontab(host: Host
     host.run("systemctl unmask cron; systemctl start cron")
     as_ops(host, command(schedule_calendar="* * * * *", schedule_program="ansible-playbook"))
     wait_until(lambda: heartbeats(host, "monitor") == ["up", "up"], timeout=180, what="the heartbeat of the cron job")
+
+
+def test_a_data_repository_that_only_the_scheduled_inventory_has_replaces_the_timer_of_backup(host: Host) -> None:
+    """A lab host lacks rclone, which the trial only looks for."""
+    as_ops(host, command())
+    host.run("echo 'swarm_data_repository: /home/ops/data' > /etc/quorate/group_vars/swarm_managers.yml")
+    assert "rclone is not on the PATH" in refusal(host, command())
+    host.run("ln -s /bin/false /usr/local/bin/rclone")
+    as_ops(host, command())
+    host.run("rm /etc/quorate/group_vars/swarm_managers.yml /usr/local/bin/rclone")
+    assert re.findall(r"flock .* quorate\.swarm\.(\w+)", host.run(INSTALLED).stdout) == ["backup_data"]
 
 
 def test_a_timer_of_release_1_5_0_runs_after_the_upgrade_unless_a_variable_was_removed(

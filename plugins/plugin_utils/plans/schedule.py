@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.installed
     InstalledSchedule,
     installed_schedules,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import BACKUP, BACKUP_DATA, ScheduleTrial
 
 PLANNER = Planner(subject=EACH_SWARM)
 #: Seconds of random delay for a timer that fires at most once an hour. A more frequent one would skip runs with it.
@@ -30,7 +30,6 @@ RANDOM_DELAY = 900
 #: The least seconds that a data backup keeps for the steps before and after the work of the nodes.
 _LEAST_MARGIN = 300
 _TIME_LIMIT = "backup_data_time_limit"
-_BACKUP_DATA = "quorate.swarm.backup_data"
 _INPUTS = ("__schedule_paths", "__schedule_calendar", "__schedule_locks")
 
 SERVICE = """\
@@ -133,6 +132,8 @@ class _StatResult:
 class _Tried:
     """The result of swarm_schedule_trial."""
 
+    playbook: str
+    directory: str
     has_data_repository: bool = False
 
 
@@ -160,17 +161,17 @@ def trial(play: Play) -> TrialPlan:
             result.former_inventories[host.name] = replaced.inventory
         if not options.trial:
             result.lines = ["The command was not tried, because schedule_trial is false"]
-            continue
         result.steps[host.name] = ScheduleTrial(
             method=_validated_method(options, host),
             user=options.user,
-            directory=_directory(options),
+            directory=options.directory,
             program=options.program,
             inventory=options.inventory,
-            playbook=options.playbook,
+            playbook=options.playbook or _playbook_by_installed(options, host),
             arguments=list(map(str, options.arguments)),
             environment=_environment(options),
             environment_file=options.environment_file,
+            enabled=options.trial,
         )
     return result
 
@@ -183,10 +184,12 @@ def plan(play: Play) -> SchedulePlan:
         options = play.for_host(host.name).options_for(ScheduleOptions)
         step = ScheduleStep()
         if options.state == "present":
+            tried = play.outcome("tried", _Tried, host.name).read_as(_Tried)
+            options = dataclasses.replace(options, playbook=tried.playbook, directory=tried.directory)
             step, lines = _installation(options, host)
             former = play.outcome("former", _StatResult, host.name).value
             lines += _check_replaced(options, host, has_moved=bool(former and not former.stat.exists))
-            if play.outcome("tried", _Tried, host.name).read_as(_Tried).has_data_repository:
+            if tried.has_data_repository:
                 lines += _unused_repository(options, host)
             of_host = (prefixed(f"{host.name}: ", line) for line in lines)
             result.lines += announcements(of_host, is_check_mode=play.check)
@@ -225,7 +228,7 @@ def _validated_method(options: ScheduleOptions, host: _ControlHost) -> t.Literal
     is_crontab = bool(CRONTAB.fullmatch(options.calendar))
     by_cron = options.method == "cron" or (options.method == "auto" and (is_crontab or not host.has_systemd))
     for cause, remedy in _option_problems(options, host, by_cron=by_cron):
-        raise Refused(f"schedule {options.playbook}", cause, remedy)
+        raise Refused(f"schedule {options.playbook or 'the backup'}", cause, remedy)
     return "cron" if by_cron else "systemd"
 
 
@@ -259,24 +262,36 @@ def _installation(options: ScheduleOptions, host: _ControlHost) -> tuple[Schedul
 
 def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str]:
     """Warn if no schedule will write to the data repository. The user's own playbook may do so."""
-    if options.playbook == _BACKUP_DATA or not options.playbook.startswith("quorate.swarm."):
+    if options.playbook == BACKUP_DATA or not options.playbook.startswith("quorate.swarm."):
         return []
-    if any(name != options.name for name in _data_schedules(options, host)):  # one of the same name is replaced
+    if any(other.name != options.name for other in _data_schedules(options, host)):  # one of the same name is replaced
         return []
     return [
         warning(
             f"swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
             "will store them for this inventory. To add one, repeat this command with "
-            f"-e schedule_name={options.name}-data -e schedule_playbook={_BACKUP_DATA}"
+            f"-e schedule_name={options.name}-data -e schedule_playbook={BACKUP_DATA}"
         )
     ]
 
 
-def _data_schedules(options: ScheduleOptions, host: _ControlHost) -> t.Iterator[str]:
-    """The names of the installed schedules that run backup_data with the same inventory."""
+def _playbook_by_installed(options: ScheduleOptions, host: _ControlHost) -> str:
+    """Return the default playbook if the installed schedules decide it. Empty if the data repository does.
+
+    A schedule that stores the data goes on doing so, and gets no second one beside it.
+    """
+    storing = list(_data_schedules(options, host))
+    if any(schedule.name == options.name for schedule in storing):
+        return BACKUP_DATA
+    arguments = list(map(str, options.arguments))
+    return BACKUP if any(schedule.covers(arguments) for schedule in storing) else ""
+
+
+def _data_schedules(options: ScheduleOptions, host: _ControlHost) -> t.Iterator[InstalledSchedule]:
+    """Yield the installed schedules that run backup_data with the same inventory."""
     for schedule in installed_schedules(host.locks):
-        if schedule.playbook == _BACKUP_DATA and schedule.inventory == posixpath.normpath(options.inventory):
-            yield schedule.name
+        if schedule.playbook == BACKUP_DATA and schedule.inventory == posixpath.normpath(options.inventory):
+            yield schedule
 
 
 def _replaced(options: ScheduleOptions, host: _ControlHost) -> InstalledSchedule | None:
@@ -295,7 +310,14 @@ def _check_replaced(options: ScheduleOptions, host: _ControlHost, *, has_moved: 
         cause = f"on {host.name}, {schedule.name} already runs {schedule.playbook} with {schedule.inventory}"
         remedy += ". To replace it, first repeat this command with -e schedule_state=absent"
         raise Refused(f"schedule {options.playbook}", cause, remedy)
-    if (schedule.playbook, schedule.arguments) != (options.playbook, list(map(str, options.arguments))):
+    has_same_arguments = schedule.arguments == list(map(str, options.arguments))
+    if has_same_arguments and (schedule.playbook, options.playbook) == (BACKUP, BACKUP_DATA):
+        yield warning(
+            f"{schedule.name} will store the swarm's state in its recovery points, and no longer in swarm_copies. "
+            "To have both, repeat this command with "
+            f"-e schedule_name={options.name}-archives -e schedule_playbook={BACKUP}"
+        )
+    elif not has_same_arguments or schedule.playbook != options.playbook:
         yield warning(f"{schedule.name} will no longer run {schedule.playbook} with its former arguments. {remedy}")
 
 
@@ -318,7 +340,7 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
     if not inventory.startswith("/") or not host.has_inventory:
         remedy = "Set schedule_inventory to its absolute path"
         yield f"there is no inventory {inventory or '(it is not given)'} on {host.name}", remedy
-    if not re.fullmatch(r"/.+|[a-z0-9_]+[.][a-z0-9_]+[.][a-z0-9_]+", options.playbook):
+    if options.playbook and not re.fullmatch(r"/.+|[a-z0-9_]+[.][a-z0-9_]+[.][a-z0-9_]+", options.playbook):
         cause = "it is neither the full name of a playbook, such as quorate.swarm.backup, nor an absolute path"
         yield cause, "Correct schedule_playbook"
     if not re.fullmatch(r"[a-z_][a-z0-9_.-]*[$]?", options.user):
@@ -385,16 +407,12 @@ def _time_limit(options: ScheduleOptions) -> list[str]:
 
     They precede the user's arguments, of which a file may set the variable too: the last value counts.
     """
-    is_data_backup = options.playbook == _BACKUP_DATA or options.playbook.endswith("/backup_data.yml")
+    is_data_backup = options.playbook == BACKUP_DATA or options.playbook.endswith("/backup_data.yml")
     is_given = any(re.search(rf"{_TIME_LIMIT}[\"']?\s*[=:]", str(argument)) for argument in options.arguments)
     if not is_data_backup or is_given or options.timeout <= 0:
         return []
     margin = min(max(options.timeout // 8, _LEAST_MARGIN), options.timeout // 2)
     return ["-e", f"{_TIME_LIMIT}={options.timeout - margin}"]
-
-
-def _directory(options: ScheduleOptions) -> str:
-    return str(options.directory or posixpath.dirname(options.inventory))
 
 
 def _environment(options: ScheduleOptions) -> list[str]:
@@ -411,7 +429,7 @@ def _units(options: ScheduleOptions, command: list[str], random_delay: int) -> l
         inventory=in_unit([options.inventory]),
         on_failure="".join(f"OnFailure={unit}\n" for unit in options.on_failure),
         user=options.user,
-        directory=_directory(options).replace("%", "%%"),
+        directory=options.directory.replace("%", "%%"),
         environment="".join(environment),
         command=_in_exec_start(command),
         timeout=options.timeout,
@@ -430,7 +448,7 @@ def _units(options: ScheduleOptions, command: list[str], random_delay: int) -> l
 
 def _job(options: ScheduleOptions, command: list[str], when: str) -> CronJob:
     run = ["env", *_environment(options), "timeout", str(options.timeout), *command]
-    job = f"{in_crontab(['cd', _directory(options)])} && {in_crontab(run)}"
+    job = f"{in_crontab(['cd', options.directory])} && {in_crontab(run)}"
     return CronJob(job, *when.split())
 
 

@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import itertools
 import posixpath
+import re
 import shlex
 import typing as t
 
@@ -16,6 +18,19 @@ class InstalledSchedule(t.NamedTuple):
     inventory: str
     playbook: str
     arguments: list[str]  #: schedule_arguments
+
+    def covers(self, arguments: t.Sequence[str]) -> bool:
+        """Whether it works on all hosts and data that a run with these arguments would, as far as arguments show."""
+        return _restrictions(self.arguments) in ([], _restrictions(arguments))
+
+
+def _restrictions(arguments: t.Sequence[str]) -> list[str]:
+    """Return the arguments that limit the hosts, or select the data."""
+    found = []
+    for previous, word in itertools.pairwise(["", *arguments]):
+        if previous in ("-l", "--limit") or re.match(r"-l.|--limit=", word) or "swarm_data_select" in word:
+            found.append(word)
+    return found
 
 
 def installed_schedules(found: str) -> t.Iterator[InstalledSchedule]:

@@ -132,6 +132,21 @@ def has_data_repository(settings: Settings) -> bool:
         return True
 
 
+def foresee_data_repository(settings: Settings, arguments: t.Sequence[str]) -> bool:
+    """Tell from this run's own inventory whether a schedule will have a data repository. Raises Refused if it cannot."""
+    managers = settings.variables["groups"].get(settings.get("swarm_managers_group"), ())
+    if has_data_repository(settings) or any(has_data_repository(settings.for_host(host)) for host in managers):
+        return True
+    if not managers or any("@" in argument or MAIN in argument for argument in arguments):
+        raise Refused(
+            "choose the playbook",
+            "without the trial, this run cannot tell whether the schedule has a data repository",
+            "If it has one, add -e schedule_playbook=quorate.swarm.backup_data. "
+            "If it has none, add -e schedule_playbook=quorate.swarm.backup",
+        )
+    return False
+
+
 def _names_home(value: t.Any) -> bool:
     """Whether a setting has a path whose meaning depends on the user."""
     if isinstance(value, (dict, list)):
@@ -165,12 +180,17 @@ def _fingerprint(value: t.Any) -> str:
 
 
 def _repositories(settings: Settings, role: str, values: Json) -> list[Repository]:
-    if role == "backup_data":
+    if role == "backup_data" and (values[MAIN] or not _is_worker(settings)):  # a worker can use that of its managers
         main = main_repository(settings)
         return [main, *(copy.repository for copy in copies_of(settings.get(COPIES), main))]
     if role == "verify_backup" and any(values[name] for name in _VERIFIES_DATA):
         return [repository_in_use(settings)]
     return []
+
+
+def _is_worker(settings: Settings) -> bool:
+    groups = settings.variables.get("group_names", ())
+    return settings.get("swarm_workers_group") in groups and settings.get("swarm_managers_group") not in groups
 
 
 def _require_usable(repository: Repository) -> None:

@@ -18,6 +18,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import PreflightFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
 
+BACKUP = "quorate.swarm.backup"
+BACKUP_DATA = "quorate.swarm.backup_data"
 PREFLIGHT = "quorate.swarm.internal.preflight"
 _PLAYBOOKS = ROLES.parent / "playbooks"
 #: How a playbook of this collection chooses its hosts. Workers that only an option adds are not tried.
@@ -47,13 +49,14 @@ class ScheduleTrial:
 
     method: str
     user: str
-    directory: str
+    directory: str  #: empty until the action plugin has chosen the default
     program: str
     inventory: str
-    playbook: str
+    playbook: str  #: likewise
     arguments: list[str] = dataclasses.field(default_factory=list)
     environment: list[str] = dataclasses.field(default_factory=list)
     environment_file: str = ""
+    enabled: bool = True
 
     @property
     def role(self) -> str:

@@ -1,7 +1,7 @@
 --- # written from meta/argument_specs.yml by make generate
 schedule_state: present
 schedule_name: quorate-swarm-backup
-schedule_playbook: quorate.swarm.backup
+schedule_playbook: ""
 schedule_inventory: ""
 schedule_arguments: []
 schedule_environment: {}

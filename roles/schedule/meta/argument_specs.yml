@@ -16,9 +16,12 @@ argument_specs:
         type: str
         default: quorate-swarm-backup
       schedule_playbook:
-        description: Fully qualified name or absolute path of the playbook.
+        description:
+          - Fully qualified name or absolute path of the playbook.
+          - The default is C(quorate.swarm.backup_data) if the scheduled run has a C(swarm_data_repository), and no other
+            schedule on the host stores its data. Otherwise it is C(quorate.swarm.backup).
         type: str
-        default: quorate.swarm.backup
+        default: ""
       schedule_inventory:
         description:
           - Absolute path of the inventory on the host that runs the schedule, required for O(schedule_state=present).
@@ -71,7 +74,10 @@ argument_specs:
         type: str
         default: ansible-playbook
       schedule_directory:
-        description: Working directory, by default that of the inventory. Its C(ansible.cfg) is read.
+        description:
+          - Working directory of the job, whose C(ansible.cfg) is read.
+          - The default is the directory of the inventory. If you schedule a job for yourself from a directory above
+            that, and use the C(ansible.cfg) there, the default is your current directory.
         type: path
         default: ""
       schedule_environment_file:

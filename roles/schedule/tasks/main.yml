@@ -44,8 +44,9 @@
   register: __schedule_trials
   run_once: true
 
-- name: Try the command as the schedule would run it
+- name: Choose the command, and try it as the schedule would run it
   quorate.swarm.swarm_schedule_trial:
+    enabled: "{{ __schedule_trials.steps[inventory_hostname].enabled }}"
     method: "{{ __schedule_trials.steps[inventory_hostname].method }}"
     user: "{{ __schedule_trials.steps[inventory_hostname].user }}"
     directory: "{{ __schedule_trials.steps[inventory_hostname].directory }}"

@@ -117,5 +117,5 @@ class FailingRun(Run):
         if name == "command" and options["argv"][0] == "grep":  # there is no other schedule
             return {"rc": 1, "stdout": ""}
         if name == "swarm_schedule_trial":
-            return {"lines": [], "has_data_repository": False}
+            return {"lines": [], "playbook": "quorate.swarm.backup", "directory": "/"}
         return super()._execute(task, name, options, variables, host, check)

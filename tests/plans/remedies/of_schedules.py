@@ -18,7 +18,7 @@ from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import BACKUP, BACKUP_DATA, ScheduleTrial
 from remedies.listing import no_remedy, remedy, tested_by
 from remedies.node_states import refusal, succeeds
 from remedies.user import User
@@ -56,9 +56,11 @@ def _copy(call: Call) -> Json:
 
 def _trial(call: Call) -> Json:
     """A trial that passes, unless the host has `trial_error`."""
-    if error := call.host.get("trial_error"):
+    if call.options["enabled"] and (error := call.host.get("trial_error")):
         raise Failed(error)
-    return {"changed": False, "lines": [], "has_data_repository": call.host.get("has_data_repository", False)}
+    has_repository = call.host.get("has_data_repository", False)
+    playbook = call.options["playbook"] or (BACKUP_DATA if has_repository else BACKUP)
+    return {"changed": False, "playbook": playbook, "directory": "/srv", "has_data_repository": has_repository}
 
 
 def _grep(call: Call, words: list[str]) -> tuple[int, str]:
@@ -161,10 +163,27 @@ def replaced_inventory(user: User, words: str) -> None:
 def data_is_not_scheduled(user: User, words: str) -> None:
     with control_host(user) as host:
         host["has_data_repository"] = True
-        attempt = succeeds(user.run("schedule"))
+        attempt = succeeds(user.run("schedule", schedule_playbook=BACKUP))
         succeeds(user.add_options(attempt, attempt.after(words)))
         assert words not in succeeds(user.run("schedule")).output
+        assert _scheduled_playbooks(user) == [BACKUP, BACKUP_DATA]
     assert list(host["units"].values()) == ["started", "started"]
+
+
+@remedy(PLANNER, "To have both, repeat this command")
+def archives_beside_the_data(user: User, words: str) -> None:
+    with control_host(user) as host:
+        succeeds(user.run("schedule"))
+        host["has_data_repository"] = True
+        attempt = succeeds(user.run("schedule"))
+        assert _scheduled_playbooks(user) == [BACKUP_DATA]
+        succeeds(user.add_options(attempt, attempt.after(words)))
+        succeeds(user.run("schedule"))
+        assert _scheduled_playbooks(user) == [BACKUP_DATA, BACKUP]
+
+
+def _scheduled_playbooks(user: User) -> list[str]:
+    return [line.split()[-1] for line in _grep(Call(user.world, "control", {}, False), [])[1].splitlines()]
 
 
 @remedy(TRIAL, "To skip the trial")
@@ -194,6 +213,11 @@ tested_by(
     "Use an absolute path, or add",
 )
 tested_by(f"{WITH_ANSIBLE}test_a_trial_passes_after_its_remedy", PREFLIGHT, "set PATH in", "add --vault-password-file")
+tested_by(
+    "tests/playbooks/test_schedule_defaults.py::test_without_a_trial_a_file_of_settings_needs_a_named_playbook",
+    PREFLIGHT,
+    "If it has one, add",
+)
 PASTED = "tests/scenarios/test_schedule_trial.py::test_the_runbook_and_the_pasted_remedy_give_a_timer_that_backs_up"
 tested_by(PASTED, "plugin_utils/scheduling/invocation.py", "-e {}")
 no_remedy("a cause", PLANNER, "all users could read")

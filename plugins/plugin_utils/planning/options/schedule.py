@@ -13,7 +13,7 @@ import typing as t
 class ScheduleOptions:
     state: t.Literal["present", "absent"] = "present"
     name: str = "quorate-swarm-backup"
-    playbook: str = "quorate.swarm.backup"
+    playbook: str = ""
     inventory: str = ""
     arguments: list[str] = dataclasses.field(default_factory=list)
     environment: dict[str, t.Any] = dataclasses.field(default_factory=dict)

@@ -46,7 +46,9 @@ def planned(
     paths = {"m1": {"results": [{"stat": {"exists": exists}} for exists in (systemd, crontab, timer, inventory)]}}
     calendar = {"m1": options.pop("when", WHEN)}
     locks = {"m1": {"stdout": options.pop("installed", "")}}
-    tried = {"m1": {"has_data_repository": options.pop("has_repository", False)}}
+    chosen = {"playbook": options.get("playbook") or OPTIONS["playbook"]}
+    chosen["directory"] = options.get("directory") or "/etc/quorate"
+    tried = {"m1": {**chosen, "has_data_repository": options.pop("has_repository", False)}}
     results = {"paths": paths, "calendar": calendar, "locks": locks, "tried": tried}
     results["former"] = {"m1": options.pop("former", {"skipped": True})}
     return options.pop("phase", module.plan)(play({"m1": {}}, task_results=results, **{**OPTIONS, **options}))
@@ -80,9 +82,9 @@ def test_a_cron_job_takes_the_place_of_a_timer() -> None:
 
 def test_only_an_installation_has_a_trial() -> None:
     step = planned(phase=module.trial, systemd=False).steps["m1"]
-    assert (step.method, step.directory, step.environment) == ("cron", "/etc/quorate", ["ANSIBLE_FORKS=20"])
+    assert (step.method, step.directory, step.environment) == ("cron", "", ["ANSIBLE_FORKS=20"])
     assert planned(phase=module.trial, state="absent").steps == {}
-    assert planned(phase=module.trial, trial=False).steps == {}
+    assert step.enabled and not planned(phase=module.trial, trial=False).steps["m1"].enabled
 
 
 def test_what_is_there_is_removed() -> None:
@@ -98,7 +100,7 @@ def test_what_is_there_is_removed() -> None:
             "systemd does not run on m1. To use cron, add -e schedule_method=cron",
         ),
         ({"method": "cron", "cron": "daily"}, "Set schedule_cron"),
-        ({"directory": "infra"}, "Set schedule_directory to an absolute path"),
+        ({"phase": module.trial, "directory": "infra"}, "Set schedule_directory to an absolute path"),
         ({"environment_file": "/a\nb"}, "contains a control character"),
         ({"arguments": ["-e", "swarm_heartbeat_url=https://monitor.example/x"]}, "Pass it in a file"),
         ({"phase": module.trial, "user": "-x"}, "-x is not a valid user name"),
@@ -258,9 +260,9 @@ def test_a_schedule_that_leaves_the_data_repository_unused_warns() -> None:
     assert not warns(has_repository=True, playbook="/etc/quorate/own.yml")
 
 
-def install_data_schedule(method: str, tmp_path: Path) -> str:
+def install_data_schedule(method: str, tmp_path: Path, **options: Any) -> str:
     """Write a schedule with the name data, and return what the role's search finds of it."""
-    step = planned(method=method, name="data", playbook="quorate.swarm.backup_data").steps["m1"]
+    step = planned(**{"method": method, "name": "data", "playbook": DATA["playbook"], **options}).steps["m1"]
     if step.job:
         (tmp_path / "root").write_text(f"#Ansible: data\n0 2 * * * {step.job.job}\n")
     else:
@@ -297,3 +299,36 @@ def test_a_data_schedule_counts_unless_it_is_replaced_or_has_another_inventory(m
     assert not warns(has_repository=True, installed=installed)
     assert warns(has_repository=True, installed=installed, name="data")
     assert warns(has_repository=True, installed=installed.replace("in ventory", "other inventory"))
+
+
+def default_playbook(installed: str, **options: Any) -> str:
+    """What the installed schedules decide. Empty leaves the choice to the data repository."""
+    return planned(**{"phase": module.trial, "playbook": "", "installed": installed, **options}).steps["m1"].playbook
+
+
+@pytest.mark.parametrize("method", ["systemd", "cron"])
+def test_by_default_one_schedule_stores_the_data(method: str, tmp_path: Path) -> None:
+    installed = install_data_schedule(method, tmp_path)
+    assert default_playbook("") == ""
+    assert default_playbook(installed) == "quorate.swarm.backup"
+    assert default_playbook(installed, name="data", trial=False) == "quorate.swarm.backup_data"
+    assert default_playbook(installed.replace("in ventory", "other inventory")) == ""
+    assert default_playbook(installed, playbook="quorate.swarm.health") == "quorate.swarm.health"
+
+
+@pytest.mark.parametrize(
+    "narrow", [["--limit", "staging"], ["-l", "a"], ["-la"], ["--limit=a"], ["-e", "swarm_data_select=service/db"]]
+)
+def test_a_schedule_for_a_part_of_the_data_does_not_stand_for_all(narrow: list[str], tmp_path: Path) -> None:
+    installed = install_data_schedule("systemd", tmp_path, arguments=narrow)
+    assert default_playbook(installed) == ""
+    assert default_playbook(installed, arguments=["--limit", "production"]) == ""
+    assert default_playbook(installed, arguments=narrow) == "quorate.swarm.backup"
+
+
+@pytest.mark.parametrize("method", ["systemd", "cron"])
+def test_a_schedule_of_backup_becomes_the_one_that_stores_the_data(method: str, tmp_path: Path) -> None:
+    installed = install_data_schedule(method, tmp_path, playbook="quorate.swarm.backup")
+    assert default_playbook(installed, name="data") == ""
+    lines = str(planned(installed=installed, name="data", playbook=DATA["playbook"]).lines)
+    assert "no longer in swarm_copies" in lines and "will no longer run" not in lines

@@ -7,8 +7,10 @@ from __future__ import annotations
 import pytest
 from ansible.errors import AnsibleError
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import (
     PreflightFindings,
+    foresee_data_repository,
     given_settings,
     inspect,
 )
@@ -103,3 +105,19 @@ def test_a_repository_that_depends_on_the_user_is_noticed(tmp_path):
     assert findings("backup_data", swarm_data_repository="~/data").in_home == ["swarm_data_repository"]
     found = findings("backup_data", swarm_data_repository=f"{tmp_path}/data", swarm_data_copies=["~/copy"])
     assert found.in_home == ["swarm_data_copies"]
+
+
+def test_only_a_manager_needs_a_data_repository_of_its_own():
+    assert findings("backup_data", group_names=["swarm_workers"]).problem == ""
+    assert "it is not set" in findings("backup_data", group_names=["swarm_managers", "swarm_workers"]).problem
+
+
+@pytest.mark.parametrize(
+    ("managers", "arguments"), [([], []), (["m1"], ["-e", "@own.yml"]), (["m1"], ["-e", "swarm_data_repository=/a"])]
+)
+def test_without_a_trial_only_a_visible_inventory_shows_that_there_is_no_repository(managers, arguments):
+    groups = {"swarm_managers": managers}
+    assert foresee_data_repository(settings("", groups=groups, swarm_data_repository="/data"), arguments)
+    assert not foresee_data_repository(settings("", groups={"swarm_managers": ["m1"]}), ["-f", "9"])
+    with pytest.raises(Refused, match="schedule_playbook=quorate.swarm.backup_data"):
+        foresee_data_repository(settings("", groups=groups), arguments)

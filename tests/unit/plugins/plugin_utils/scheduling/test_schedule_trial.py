@@ -7,13 +7,16 @@ from __future__ import annotations
 import dataclasses
 import json
 import shlex
+from pathlib import Path
 
 import pytest
 import yaml
+from ansible import constants as C
 from ansible import context
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
+from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling import invocation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.invocation import Invocation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import PreflightFindings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial
@@ -87,19 +90,60 @@ def test_what_cannot_be_checked_is_named():
     )
 
 
-def test_the_remedy_keeps_the_options_of_the_schedule(monkeypatch):
+@pytest.fixture
+def project(tmp_path, monkeypatch):
+    """The working directory of a run that reads the ansible.cfg there, and finds the collection in a default place."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(C, "CONFIG_FILE", f"{tmp_path}/ansible.cfg")
+    monkeypatch.setattr(context, "CLIARGS", {})
+    monkeypatch.setattr(invocation, "ROLES", Path("/usr/share/ansible/collections/ansible_collections/a/b/roles"))
+    monkeypatch.setattr(invocation, "_user_name", lambda: "ops")
+    monkeypatch.delenv("ANSIBLE_VAULT_PASSWORD_FILE", raising=False)
+    return tmp_path
+
+
+def remedy_for(**changes):
+    words = shlex.split(Invocation.current().remedy_for(dataclasses.replace(TRIAL, **changes)))
+    return [yaml.safe_load(word) for word in words[1::2]]
+
+
+def test_the_remedy_leaves_each_schedule_its_arguments(project, monkeypatch):
     monkeypatch.setattr("sys.argv", ["/my venv/bin/ansible-playbook"])
-    monkeypatch.setattr(context, "CLIARGS", {"vault_password_files": ["/pass"]})
-    current = dataclasses.replace(Invocation.current(), user="ops", environment={"ANSIBLE_CONFIG": "/a.cfg"})
-    remedy = current.remedy_for(dataclasses.replace(TRIAL, arguments=["-f", "9"], environment=["A=b=c"]))
-    words = shlex.split(remedy)
-    assert [yaml.safe_load(word) for word in words[1::2]] == [
+    monkeypatch.setattr(context, "CLIARGS", {"vault_password_files": ["/pass", "/other"], "remote_user": "admin"})
+    monkeypatch.setattr(C, "CONFIG_FILE", "/a.cfg")
+    access = {"ANSIBLE_VAULT_IDENTITY_LIST": "default@/pass,default@/other", "ANSIBLE_REMOTE_USER": "admin"}
+    assert remedy_for(arguments=["-f", "9"], environment=["A=b=c"]) == [
         "schedule_user=ops",
         {"schedule_program": "/my venv/bin/ansible-playbook"},
-        {"schedule_environment": {"A": "b=c", "ANSIBLE_CONFIG": "/a.cfg"}},
-        {"schedule_arguments": ["-f", "9", "--vault-password-file", "/pass"]},
+        {"schedule_environment": {"A": "b=c", "ANSIBLE_CONFIG": "/a.cfg", **access}},
     ]
-    assert Invocation("root", "/usr/bin/ansible-playbook", {}, []).remedy_for(TRIAL) == ""
+    assert Invocation("root", "/usr/bin/ansible-playbook", "/", False, {}).remedy_for(TRIAL) == ""
+
+
+def test_the_remedy_offers_the_directory_in_place_of_what_its_configuration_says(project, monkeypatch):
+    monkeypatch.setattr(C, "DEFAULT_VAULT_PASSWORD_FILE", "/pass")
+    monkeypatch.setattr(C, "DEFAULT_REMOTE_USER", "admin")
+    monkeypatch.setattr(context, "CLIARGS", {"remote_user": "admin"})
+    assert remedy_for(user="backup") == [f"schedule_directory={project}"]
+    assert remedy_for(user="backup", directory=str(project)) == []
+    monkeypatch.setenv("ANSIBLE_VAULT_PASSWORD_FILE", "../pass")
+    assert remedy_for(user="backup")[1] == {"schedule_environment": {"ANSIBLE_VAULT_PASSWORD_FILE": "/pass"}}
+
+
+def test_the_remedy_offers_the_directory_that_has_the_file_of_an_argument(project, monkeypatch):
+    monkeypatch.setattr(C, "CONFIG_FILE", None)
+    assert remedy_for(user="ops", arguments=["-e", "@verify.yml"]) == []
+    (project / "verify.yml").touch()
+    assert remedy_for(user="ops", arguments=["-e", "@verify.yml"]) == [f"schedule_directory={project}"]
+
+
+def test_a_job_starts_in_the_working_directory_only_if_that_is_its_project(project, monkeypatch):
+    own = dataclasses.replace(TRIAL, user="ops", inventory=f"{project}/inventory/hosts.ini")
+    assert Invocation.current().project_for(own) == str(project)
+    assert Invocation.current().project_for(dataclasses.replace(own, user="root")) == ""
+    assert Invocation.current().project_for(dataclasses.replace(own, inventory="/etc/inventory")) == ""
+    monkeypatch.setattr(C, "CONFIG_FILE", None)
+    assert Invocation.current().project_for(own) == ""
 
 
 @pytest.mark.parametrize(("caller", "warns"), [("ops", True), ("root", False), ("", False)])

@@ -71,9 +71,11 @@ options:
           - What a restore that keeps existing data does with content that does not provably continue this snapshot.
           - V(unchecked) looks for no proof. V(fail) fails the snapshot, and keeps parked services away from the content.
             V(keep) records the content as the data of the snapshot. V(set_aside) restores the snapshot.
+          - Since 2.0.0, V(set_aside_unrelated) acts like V(fail) for content that has the lineage record of the data and has
+            missed no backup, and else like V(set_aside). V(replace) also sets aside content that has provably survived.
           - With any value but V(unchecked), an optional snapshot adds the files that its directory lacks.
         type: str
-        choices: [unchecked, fail, keep, set_aside]
+        choices: [unchecked, fail, keep, set_aside, set_aside_unrelated, replace]
         default: unchecked
         version_added: 1.4.0
       restore:

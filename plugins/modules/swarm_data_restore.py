@@ -207,6 +207,7 @@ data:
         - Null unless the destination had content without proof. C(present) and C(backup) each have C(files), C(size) and the
           time C(newest). C(containers) use the content, and C(can_wait) says whether O(postponed) can wait for them to stop.
         - Since 1.5.0, C(outdated_since) has the time of the content's lineage record if that is older than the snapshot.
+        - Since 2.0.0, C(may_be_newer) says whether the content has the lineage record of the data, and has missed no backup.
       type: dict
       version_added: 1.4.0
     problem: {description: Why it failed. Empty for other actions., type: str, version_added: 1.1.0}

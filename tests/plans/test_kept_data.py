@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from cases import DATA, data_of, replay_with_data, swarm_with_data
 from interpreter import Run
@@ -50,6 +52,14 @@ def test_so_does_a_replay(site, taken, fails):
         run = Run(site.world, "replay", options)
         assert bool(run.failures) is fails, attempt
         assert f"{KEPT}volume db on w1. {COMMAND}" in output_of(run), attempt
+
+
+def test_a_named_point_replaces_the_data_of_a_survivor(site):
+    options = lose_managers(site)
+    (point,) = set(re.findall(r"Recovery point (\w+)", output_of(Run(site.world, "restore", options, check=True))))
+    run = Run(site.world, "restore", {**options, "swarm_data_points": {"volume/db": point}})
+    assert not run.failures and f"{KEPT}volume db" not in output_of(run)
+    assert data_of(site)["w1"] == {**DATA["w1"], "db.before-restore": "encrypted"}
 
 
 def test_a_restore_on_blank_hosts_and_its_rerun_keep_nothing(site):

@@ -34,7 +34,8 @@ class RestoreRecords:
         self._failed: dict[str, list[str]] = {}  #: the holes of each path whose copy has failed
         #: Those among them that a restore has deferred, each with the ID of its snapshot. Release 1.2.0 recorded no ID.
         self._postponed: dict[str, str] = {}
-        #: The paths with other content than their copy, each with the `sources` that name it, and its `directory`.
+        #: The paths with other content than their copy, each with the `sources` that name it, its `directory`,
+        #: and whether it `may_be_newer`.
         self._undecided: dict[str, dict[str, t.Any]] = {}
         #: The restored optional copies, which have no lineage record, each with its `snapshot` and its `directory`.
         self._optional: dict[str, dict[str, str]] = {}
@@ -83,9 +84,13 @@ class RestoreRecords:
         self.note_failed(path, ())
         self._postponed[str(path)] = snapshot
 
-    def note_undecided(self, path: Path, sources: t.Iterable[str]) -> None:
+    def note_undecided(self, path: Path, sources: t.Iterable[str], *, may_be_newer: bool = False) -> None:
         """Keep parked services away from content that is not known to be their data."""
-        self._undecided[str(path)] = {"sources": sorted(sources), "directory": identity_of(path)}
+        self._undecided[str(path)] = {
+            "sources": sorted(sources),
+            "directory": identity_of(path),
+            "may_be_newer": may_be_newer,
+        }
 
     def is_undecided(self, path: Path) -> bool:
         return str(path) in self._undecided
@@ -93,6 +98,10 @@ class RestoreRecords:
     def is_same_undecided(self, path: Path) -> bool:
         """Whether a path still has the directory that was found without proof, and not a disk that was attached since."""
         return self.is_undecided(path) and self._undecided[str(path)]["directory"] == identity_of(path)
+
+    def is_undecided_and_may_be_newer(self, path: Path) -> bool:
+        """Whether undecided content had a current lineage record, which the run that found it has removed."""
+        return self.is_same_undecided(path) and bool(self._undecided[str(path)].get("may_be_newer"))
 
     @property
     def undecided_sources(self) -> list[str]:

@@ -36,6 +36,7 @@ class OtherContent:
     containers: list[str] = dataclasses.field(default_factory=list)  #: the names of those that use it
     can_wait: bool = False  #: whether its snapshot can be postponed until the services of these containers are stopped
     outdated_since: str = ""  #: the time of its lineage record, if that has missed the backup
+    may_be_newer: bool = False  #: whether it has the lineage record of the data, and has missed no backup
 
 
 @dataclasses.dataclass(frozen=True)

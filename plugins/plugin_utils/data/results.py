@@ -141,6 +141,8 @@ class ChosenPoint:
     unarchived_services: list[str] = dataclasses.field(default_factory=list)  #: those that an older archive lacks
     earlier_swarms: list[EarlierSwarm] = dataclasses.field(default_factory=list)  #: read only with the archive
     uses_other_points: bool = False  #: whether its archive, a copy or an image is from another point
+    #: The lineages whose point swarm_data_points prescribes, with those that were copied together with them.
+    prescribed: list[str] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -78,7 +78,7 @@ def a_replay_offers_a_kept_copy_of_the_former_swarm(user, words):
     assert queue_content(user) == "a full queue " * 100
 
 
-@remedy(LOST_SWARM, "swarm_data_take_backup cannot replace this data")
+@remedy(LOST_SWARM, "This run cannot replace data that you have named")
 def damaged_data_has_survived(user, words):
     back_up(user)
     _lose(user, "m1", "m2", "m3")

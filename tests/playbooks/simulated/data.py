@@ -211,7 +211,8 @@ def _content(call: Call, snapshot: Json, source: str) -> str:
 def _restore(call: Call, snapshot: Json, source: str) -> str:
     host, options = call.host, call.options
     exists = source in host.get("data", ())
-    if exists and options["existing"] == "keep":
+    replaces_survivor = snapshot.get("other_content") == "replace" and source in host.get("survivors", ())
+    if exists and options["existing"] == "keep" and not replaces_survivor:
         return "kept"
     content = _content(call, snapshot, source)
     action = "replaced" if exists else "restored"
@@ -223,8 +224,11 @@ def _restore(call: Call, snapshot: Json, source: str) -> str:
         host.setdefault("downloaded", {})[source] = "ready"
         host.setdefault("downloads", {})[source] = content
         return action
-    if exists:
+    if replaces_survivor:
+        host["survivors"].remove(source)
+    elif exists:
         require_unused(call, source)
+    if exists:
         aside = f"{source}.before-restore"
         while aside in host["data"]:
             aside += "+"

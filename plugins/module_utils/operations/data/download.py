@@ -32,7 +32,11 @@ _SNAPSHOT: dict[str, t.Any] = {
     "snapshot": {"type": "str", "required": True},
     "entry": {"type": "str", "default": "data"},
     "optional": {"type": "bool", "default": False},
-    "other_content": {"type": "str", "choices": ["unchecked", "fail", "keep", "set_aside"], "default": "unchecked"},
+    "other_content": {
+        "type": "str",
+        "choices": ["unchecked", "fail", "keep", "set_aside", "set_aside_unrelated", "replace"],
+        "default": "unchecked",
+    },
     "restore": {"type": "str", "default": ""},
     "image": {"type": "str", "default": ""},
     "user": {"type": "str", "default": ""},

@@ -275,6 +275,7 @@ class RestoreRecorder:
         self._plan = plan
         self._volumes = context.volumes
         self._destinations = context.layout.destinations
+        self._maybe_newer: set[RestoreDestination] = set()  #: the undecided ones whose record is current
 
     def unregistered(self) -> list[RestoreDestination]:
         """The volumes that the engine lacks although their data is there, such as one that is bound to a surviving disk."""
@@ -320,8 +321,20 @@ class RestoreRecorder:
                     write(snapshot="" if given.unrecorded else PROVEN + snapshot)
                 if not self._context.proofs.by_record(destination):
                     _renew_ctime(location.path)
-            elif self._is_undecided(destination) and read_lineage(self._volumes, location) == given.lineage:
-                replace_record(lineage_file(self._volumes, location), None)  # the next backup would vouch for it
+            elif self._is_undecided(destination):
+                self._withdraw_record(destination)
+
+    def _withdraw_record(self, destination: RestoreDestination) -> None:
+        """Remove the record of undecided content, for which the next backup would vouch. Note first what it showed."""
+        context = self._context
+        location = destination.location
+        may_be_newer = context.proofs.may_be_newer(destination)
+        context.records.note_undecided(location.path, self._sources_of(destination.staging), may_be_newer=may_be_newer)
+        context.records.save()
+        if may_be_newer:
+            self._maybe_newer.add(destination)
+        if read_lineage(self._volumes, location) == destination.given.lineage:
+            replace_record(lineage_file(self._volumes, location), None)
 
     def record_progress(self) -> None:
         """Let the release of parked services know which data is in place."""
@@ -344,7 +357,8 @@ class RestoreRecorder:
             elif staging.is_in_place or staging.has_content:
                 records.note_complete(path)
         for destination in filter(self._is_undecided, self._destinations):
-            records.note_undecided(destination.location.path, self._sources_of(destination.staging))
+            sources = self._sources_of(destination.staging)
+            records.note_undecided(destination.location.path, sources, may_be_newer=destination in self._maybe_newer)
         for entry in self._plan.wanted:
             snapshot = entry.download.snapshot
             if snapshot.optional and snapshot.other_content != "unchecked" and entry.decision.action != "add":

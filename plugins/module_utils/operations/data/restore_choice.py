@@ -23,7 +23,7 @@ Action = t.Literal["restore", "overwrite", "add", "postpone", "keep", "leave", "
 class SnapshotOptions:
     """What the options of swarm_data_restore say about one snapshot."""
 
-    choice: str = "unchecked"  #: its suboption other_content
+    choice: str = "unchecked"  #: unchecked, fail, keep or set_aside, as its suboption other_content applies here
     is_optional: bool = False
     is_postponed: bool = False
     in_place: bool = False

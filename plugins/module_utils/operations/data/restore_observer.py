@@ -15,7 +15,7 @@ from ...data.locations import name_of, service_of
 from ...data.login_files import controls_logins, has_logins
 from ...data.staging import Staging
 from ...errors import Refused, SwarmError
-from ...results.data_restore import OtherContent
+from ...results.data_restore import KeptBecause, OtherContent
 from .in_place import Overwrite, obstacle_of
 from .restore_checks import users_of
 from .restore_choice import DataDecision, FoundContent, SnapshotOptions, decide
@@ -57,7 +57,7 @@ class DestinationObserver:
     def _plan_download(self, download: Download) -> PlannedDownload:
         """Observe, decide, and name the places that the decision concerns."""
         options = SnapshotOptions(
-            choice="unchecked" if self._context.replaces else download.snapshot.other_content,
+            choice=self._choice_for(download),
             is_optional=download.is_optional,
             is_postponed=download.snapshot.snapshot in self._params["postponed"],
             in_place=self._params["in_place"] and self._context.replaces,
@@ -76,6 +76,7 @@ class DestinationObserver:
                         list(found.containers),
                         found.can_wait,
                         self._proofs.outdated_since(destination),
+                        self._proofs.may_be_newer(destination),
                     )
         if entry.is_wanted:
             entry.reserved = self._reserved.intersection(download.parts).union(occupied if decision.sets_aside else ())
@@ -85,21 +86,36 @@ class DestinationObserver:
             entry.overwrite = self._overwrite_of(download) if decision.action == "overwrite" else None
         return entry
 
+    def _choice_for(self, download: Download) -> str:
+        """What the suboption other_content means for the content that is here."""
+        choice = "unchecked" if self._context.replaces else download.snapshot.other_content
+        if choice == "set_aside_unrelated":
+            destinations = (found for found in self._layout.destinations if found.download is download)
+            return "fail" if any(map(self._proofs.may_be_newer, destinations)) else "set_aside"
+        return "set_aside" if choice == "replace" else choice
+
+    def _proof_of(self, download: Download, choice: str) -> KeptBecause:
+        """Why the content of an ordinary snapshot may stay."""
+        if _replaces_survivors(download):
+            return "restored" if self._proofs.has_just_restored(download) else ""
+        compares = choice == "fail" or (choice == "set_aside" and download.stagings[0] in self._users)
+        return self._proofs.find(download, compares=compares)
+
     def _observe(self, download: Download, options: SnapshotOptions) -> tuple[FoundContent, list[Staging]]:
         """What an ordinary snapshot finds, and the occupied places for which it needs a proof or a choice."""
         staging = download.stagings[0]
         needs_proof = options.choice != "unchecked"
         other_mounts = []
         for mount in download.mounts if needs_proof else ():
-            if self._is_occupied(mount) and not mount.is_in_place and not self._proofs.is_original(download, mount):
+            may_stay = self._proofs.is_original(download, mount) and not _replaces_survivors(download)
+            if self._is_occupied(mount) and not mount.is_in_place and not may_stay:
                 other_mounts.append(mount)
         is_occupied = self._is_any_occupied(download)
         occupied = [*other_mounts, *download.stagings] if is_occupied else other_mounts
         containers = [container for part in occupied for container in self._users.get(part, ())]
-        compares = options.choice == "fail" or (options.choice == "set_aside" and staging in self._users)
         found = FoundContent(
             is_occupied=is_occupied,
-            proof=self._proofs.find(download, compares=compares) if is_occupied and needs_proof else "",
+            proof=self._proof_of(download, options.choice) if is_occupied and needs_proof else "",
             has_other_mounts=bool(other_mounts),
             containers=sorted(set(map(name_of, containers))),
             has_only_tasks=all(map(service_of, containers)),
@@ -118,7 +134,8 @@ class DestinationObserver:
         if self._records.has_optional(staging.location.path, download.snapshot.snapshot):
             return dataclasses.replace(found, proof="restored"), []
         (destination,) = self._layout.requested_for(download)
-        if destination.given.unrecorded or self._proofs.has_original_files(destination):
+        has_survived = destination.given.unrecorded or self._proofs.has_original_files(destination)
+        if has_survived and not _replaces_survivors(download):
             return dataclasses.replace(found, proof="survived"), []
         comparison = self._proofs.compare(download)
         found = FoundContent(
@@ -207,6 +224,10 @@ class DestinationObserver:
         is_held_back = self._records.is_undecided(path) or self._records.is_postponed(path)
         proof = self._proofs.by_record(destination)
         return is_held_back or not proof or (decision.kept_because == "chosen" and proof != "chosen")
+
+
+def _replaces_survivors(download: Download) -> bool:
+    return download.snapshot.other_content == "replace"
 
 
 def _refusal(download: Download, found: FoundContent, decision: DataDecision) -> Refused | None:

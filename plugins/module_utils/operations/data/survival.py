@@ -32,6 +32,8 @@ from .download import Downloader
 DECLINED = "declined:"
 #: Likewise, for content that had no record, but another proof for that snapshot.
 PROVEN = "proven:"
+#: Seconds. A record whose time is further from its choice was renewed by a backup.
+_TIME_TO_RECORD = 10
 
 
 class SurvivalProofs:
@@ -54,6 +56,35 @@ class SurvivalProofs:
         if compares and not download.snapshot.restore and self.compare(download).has_everything():
             return "identical"
         return ""
+
+    def has_just_restored(self, download: Download) -> bool:
+        """Whether an earlier run has put this snapshot in place, and no backup has seen the data since."""
+        return all(staging.is_in_place for staging in download.stagings) or all(
+            map(self._is_just_restored, self._layout.requested_for(download))
+        )
+
+    def _is_just_restored(self, destination: RestoreDestination) -> bool:
+        location = destination.location
+        record = current_record(self._volumes.root, location)
+        if record is None or self.by_record(destination) != "restored":
+            return False
+        is_renewed = vouched_until(self._volumes, location) > (record.chosen + _TIME_TO_RECORD) * 10**9
+        return is_backdated(self._volumes, location) or not is_renewed
+
+    def may_be_newer(self, destination: RestoreDestination) -> bool:
+        """Whether the content has, or had, the record of this data, and has missed no backup.
+
+        That is no proof: a data root that was copied to another disk has such records, but so has half a copy.
+        """
+        location = destination.location
+        if self._records.is_undecided_and_may_be_newer(location.path):
+            return True
+        record = current_record(self._volumes.root, location)
+        if record is None or destination.given.lineage not in (record.id, *record.replaced):
+            return False
+        if _has_missed_copy(record, destination, vouched_until(self._volumes, location)):
+            return False
+        return destination.staging.has_content and not _has_only_placeholders(destination)
 
     def compare(self, download: Download) -> SnapshotComparison:
         """Compare a snapshot of files with its destination. Raises CopyFailed."""

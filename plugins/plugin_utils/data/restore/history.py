@@ -131,6 +131,7 @@ class PointHistory:
             unarchived_services=_services_since(older, base.point) if older else [],
             uses_other_points=bool(older or composition.point.snapshots - base.point.snapshots),
             passed_over=composition.passed_over,
+            prescribed=sorted(companions),
             problems=[
                 f"Recovery point {listed.id} cannot be read. {_without_remedy(error)}"
                 for listed, error in self._errors.items()

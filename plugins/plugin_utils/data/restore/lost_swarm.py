@@ -123,7 +123,7 @@ class DataPlan:
         plan.strayed = copies_of_strayed_services(chosen, moved.targets, {**of_nodes, **storage})
         optional = OptionalTargets(point, succession, node_ids, choice, targets)
         targets = [*moved.targets, *optional.in_lost_swarm([copy for copy in wanted if copy.is_optional])]
-        targets = _with_choices(play, point, targets)
+        targets = _with_choices(play, chosen, targets)
         plan.hosts = restoring.host_steps(
             play, point, targets, succession.image_hosts(images), _ATTEMPTED, environments
         )
@@ -288,7 +288,7 @@ class DataPlan:
             if severity is Severity.WARNING:
                 kept.closing_warnings.append(warning(advice))
             elif severity is Severity.ERROR:
-                kept.problems.append(f"swarm_data_take_backup cannot replace this data. {advice}")
+                kept.problems.append(f"This run cannot replace data that you have named. {advice}")
         return kept
 
     def _other_hosts(self, places: t.Collection[tuple[str, LocalData]]) -> list[str]:
@@ -315,7 +315,9 @@ class DataPlan:
                 continue
             local = LocalData(data.kind, data.source)
             severity = Severity.WARNING if data.differs else Severity.INFO
-            if self.hosts[host].has_choice(data.source, "set_aside"):
+            if self.hosts[host].has_choice(data.source, "replace"):
+                severity = Severity.ERROR
+            elif self.hosts[host].has_choice(data.source, "set_aside", "set_aside_unrelated"):
                 is_meant = data.differs or (choice.takes_by_name(local) and data.source not in answered)
                 severity = Severity.ERROR if is_meant else Severity.WARNING
             places[reason, severity, self.hosts[host].points[str(local)]].append((host, local))
@@ -375,22 +377,29 @@ def _dependent_services(point: Point, succession: Succession) -> t.Iterator[str]
             yield name
 
 
-def _with_choices(play: Play, point: Point, targets: t.Sequence[RestoreTarget]) -> list[RestoreTarget]:
+def _with_choices(play: Play, chosen: ChosenPoint, targets: t.Sequence[RestoreTarget]) -> list[RestoreTarget]:
     """Let each host prove the content that it has, and tell it what the user wants done with any other."""
+    point = chosen.point
+    prescribed = set(chosen.prescribed)
     choice = ContentChoice(play)
     recorded = {known.lineage for known in point.ledger.data if known.is_marked} if point.ledger else set()
     by_snapshot = collections.defaultdict(list)
     for target in targets:
         by_snapshot[target.host, target.copy.snapshot].append(target)
-    chosen = []
+    decided = []
     for target in targets:
         together = by_snapshot[target.host, target.copy.snapshot]
         services = {use.service for part in together for use in part.copy.uses}
-        option = choice.option_for(point, [part.data for part in together], services)
-        is_on_own_node = play.infos[target.host].node_id == target.copy.node_id
+        is_prescribed = any(part.copy.lineage in prescribed for part in together)
+        option = choice.option_for(point, [part.data for part in together], services, is_prescribed=is_prescribed)
+        info = play.infos[target.host]
+        is_on_own_node = info.node_id == target.copy.node_id
+        has_survived = is_on_own_node and not info.state_directory.origin
+        if option == "set_aside_unrelated" and target.is_optional and has_survived:
+            option = "fail"  # no lineage record shows the host that its files may be newer
         is_unrecorded = is_on_own_node and target.copy.lineage not in recorded and not target.copy.last_change
-        chosen.append(dataclasses.replace(target, other_content=option, is_unrecorded=is_unrecorded))
-    return chosen
+        decided.append(dataclasses.replace(target, other_content=option, is_unrecorded=is_unrecorded))
+    return decided
 
 
 def _declaration_lines(point: Point) -> list[str]:

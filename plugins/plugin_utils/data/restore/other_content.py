@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import enum
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
@@ -23,6 +24,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.repetition 
 
 _TAKE = "swarm_data_take_backup"
 _KEEP = "swarm_data_keep_content"
+
+
+class _Exactness(enum.IntEnum):
+    """How an entry names some data."""
+
+    NONE = 0
+    ALL = 1
+    GROUP = 2  #: by its stack, its service, or a path above it
+    NAME = 3
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,6 +56,11 @@ class UndecidedData:
                 f" The content has missed the backups since {self.content.outdated_since}, so it is probably OLDER, such "
                 "as a disk snapshot. A service that has started on it makes its newest change look recent."
             )
+        if self.content.may_be_newer:
+            text += (
+                " The content is a copy of the backed-up data, and has missed no backup. It may be NEWER, as after a move "
+                "of the data root, or incomplete. So only its exact name takes the backup."
+            )
         return text
 
     def stopping_advice(self, cluster_id: str) -> str:
@@ -67,24 +82,36 @@ class ContentChoice:
             _KEEP: Selector.parse(play.shared.swarm_data_keep_content, _KEEP),
         }
 
-    def option_for(self, point: Point, data: t.Sequence[LocalData], services: t.Iterable[str]) -> str:
-        """The value of other_content for a snapshot. The more exact entry wins. Raises Refused if neither is."""
+    def option_for(
+        self, point: Point, data: t.Sequence[LocalData], services: t.Iterable[str], *, is_prescribed: bool = False
+    ) -> str:
+        """The value of other_content for a snapshot. The more exact entry wins. Raises Refused if neither is.
+
+        Args:
+            is_prescribed: Whether swarm_data_points has chosen the snapshot.
+        """
         names = [name for service in services for name in names_of("services", service, point.services[service].stack)]
 
-        def exactness(selector: Selector) -> int:
+        def exactness(selector: Selector) -> _Exactness:
             if selector.is_all:
-                return 1
+                return _Exactness.ALL
             if any(selector.text == part.selector for part in data):
-                return 3
-            return 2 if selector.selects_service(names) or any(map(selector.names_data, data)) else 0
+                return _Exactness.NAME
+            is_included = selector.selects_service(names) or any(map(selector.names_data, data))
+            return _Exactness.GROUP if is_included else _Exactness.NONE
 
-        take = max(map(exactness, self._selectors[_TAKE]), default=0)
-        keep = max(map(exactness, self._selectors[_KEEP]), default=0)
-        if take != keep:
-            return "set_aside" if take > keep else "keep"
+        take = max(map(exactness, self._selectors[_TAKE]), default=_Exactness.NONE)
+        keep = max(map(exactness, self._selectors[_KEEP]), default=_Exactness.NONE)
+        if is_prescribed:
+            if keep > _Exactness.ALL:
+                raise _contradiction(data, "swarm_data_points")
+            return "replace"
+        if take > keep:
+            return "set_aside" if take is _Exactness.NAME else "set_aside_unrelated"
+        if keep > take:
+            return "keep"
         if take:
-            remedy = f"Give {data[0].selector} in only one of them"
-            raise Refused(f"restore {', '.join(map(str, data))}", f"both {_TAKE} and {_KEEP} name it", remedy)
+            raise _contradiction(data, _TAKE)
         return "fail"
 
     def takes_by_name(self, data: LocalData) -> bool:
@@ -131,6 +158,11 @@ class ContentChoice:
 def backup_command(data: t.Iterable[LocalData], point: str, cluster_id: str) -> str:
     """Return the command that plans to replace these volumes and paths by their copies in a point."""
     return restore_data_command(data, {"swarm_recovery_point": point, "swarm_archive_cluster_id": cluster_id})
+
+
+def _contradiction(data: t.Sequence[LocalData], variable: str) -> Refused:
+    remedy = f"Give {data[0].selector} in only one of them"
+    return Refused(f"restore {', '.join(map(str, data))}", f"both {variable} and {_KEEP} name it", remedy)
 
 
 def _side(summary: ContentSummary) -> str:

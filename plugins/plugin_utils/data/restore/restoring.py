@@ -107,9 +107,9 @@ class HostSteps:
     def optional_paths(self) -> list[str]:
         return [snapshot.data[0].source for snapshot in self.snapshots if snapshot.optional]
 
-    def has_choice(self, source: str, choice: str) -> bool:
-        """Whether a volume or path has this value of other_content."""
-        chosen = (snapshot for snapshot in self.snapshots if snapshot.other_content == choice)
+    def has_choice(self, source: str, *choices: str) -> bool:
+        """Whether a volume or path has one of these values of other_content."""
+        chosen = (snapshot for snapshot in self.snapshots if snapshot.other_content in choices)
         return any(data.source == source for snapshot in chosen for data in snapshot.data)
 
     @property
@@ -350,7 +350,8 @@ def add_result(
             undecided = UndecidedData(
                 host, LocalData(data.kind, data.source), data.other_content, users, steps.points[name]
             )
-            if steps.has_choice(data.source, "fail"):
+            is_spared = data.other_content.may_be_newer and steps.has_choice(data.source, "set_aside_unrelated")
+            if is_spared or steps.has_choice(data.source, "fail"):
                 reports.undecided.append(undecided)
                 problem = str(undecided)
             elif data.other_content.containers and not data.other_content.can_wait:

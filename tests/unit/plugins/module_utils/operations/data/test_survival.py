@@ -358,6 +358,76 @@ def test_half_a_copied_volume_needs_a_choice(site, released_copy):
 
 
 @only_volumes
+@pytest.mark.parametrize("first_choice", ["fail", "set_aside_unrelated"])
+def test_newer_data_in_a_copied_data_root_gives_way_only_to_its_name(site, released_copy, first_choice):
+    copy_volume_to_new_host(site)
+    path = site.fill(volume("shop"), {"orders": "newer"})
+    for choice in (first_choice, "set_aside_unrelated", "set_aside_unrelated"):
+        (asked,) = site.recover(released_copy, choice)["data"]
+        assert asked["action"] == "failed" and asked["other_content"]["may_be_newer"]
+        assert files(path)["orders"] == "newer"
+    assert site.outcome(released_copy, "set_aside") == "replaced" and files(path) == BACKED_UP
+
+
+@only_volumes
+def test_a_copied_data_root_keeps_the_files_that_were_added_to_it(site, copy):
+    copy_volume_to_new_host(site)
+    path = site.fill(volume("shop"), {"invoices": "newer"})
+    assert site.outcome(copy, "set_aside_unrelated") == "identical" and "invoices" in files(path)
+
+
+@pytest.mark.parametrize("is_asked_first", [False, True])
+def test_the_files_of_a_new_deployment_are_unrelated(site, data, copy, is_asked_first):
+    site.lose_everything()
+    path = site.fill(data, {"orders": "initialized"})
+    if is_asked_first:
+        site.recover(copy)
+    assert site.outcome(copy, "set_aside_unrelated") == "replaced" and files(path) == BACKED_UP
+
+
+@only_volumes
+def test_content_that_has_missed_a_backup_is_not_taken_for_newer_data(site, copy):
+    os.utime(site.data("shop").with_name("quorate-swarm-lineage.json"), (86400, 86400))
+    site.fill(volume("shop"), {"orders": "of an old disk snapshot"})
+    assert site.outcome(copy, "set_aside_unrelated") == "replaced"
+
+
+@pytest.mark.parametrize("existing", ["keep", "set_aside"], ids=["at once", "after its service has stopped"])
+def test_a_prescribed_copy_replaces_a_survivor_once(site, data, copy, existing):
+    copy["data"][0]["chosen"] = True
+    path = site.fill(data, {"orders": "encrypted"})
+    assert actions(site.recover(copy, "replace", existing=existing)) == ["replaced"]
+    assert files(path) == BACKED_UP and "encrypted" in [file.read_text() for file in site.folder.rglob("orders")]
+    write(path, {"orders": "newer"})
+    assert site.outcome(copy, "replace") == "restored" and files(path)["orders"] == "newer"
+
+
+@only_volumes
+def test_a_prescribed_copy_is_restored_again_after_later_backups(site, data, copy):
+    site.recover(copy, "replace")
+    path = site.fill(data, {"orders": "encrypted again"})
+    site.back_up(data)
+    assert site.outcome(copy, "replace") == "replaced" and files(path) == BACKED_UP
+
+
+@only_paths
+def test_a_prescribed_copy_also_replaces_the_surviving_disk_inside_it(site, data):
+    site.mount(site.fill(data, BACKED_UP) / "photos")
+    copy = site.back_up(data)
+    path = site.fill(data, {"orders": "encrypted", "photos/cat": "encrypted"})
+    site.recover(copy, "replace")
+    assert (path / "orders").read_text() == "first" and (path / "photos/cat").read_text() == "picture"
+
+
+@only_paths
+def test_a_prescribed_optional_copy_replaces_its_original(site, data):
+    path = site.fill(data, BACKED_UP)
+    copy = site.back_up(data, optional=True)
+    (path / "orders").write_text("encrypted")
+    assert site.outcome(copy, "replace") == "replaced" and files(path) == BACKED_UP
+
+
+@only_volumes
 def test_a_whole_copied_volume_has_all_files_of_the_backup(site, released_copy):
     copy_volume_to_new_host(site)
     assert site.outcome(released_copy) == "identical"

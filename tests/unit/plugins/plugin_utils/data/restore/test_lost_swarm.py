@@ -12,9 +12,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.readers import misplaced_readers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import BindSource, Ledger
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan, _with_choices
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.other_content import ContentChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import brief_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan
@@ -83,11 +84,11 @@ def test_a_failed_copy_holds_back_its_service_and_does_not_end_the_run():
     assert found.problems[0] == "w1: volume db of db was not restored. No image."
 
 
-def choice_of(take, keep):
+def choice_of(take, keep, **facts):
     point = point_of(DB, db="load")
     dummy, play = planned(point)
     options = {**play.options, "swarm_data_take_backup": take, "swarm_data_keep_content": keep}
-    return ContentChoice(dataclasses.replace(play, options=options)).option_for(point, [DB.data], ["db"])
+    return ContentChoice(dataclasses.replace(play, options=options)).option_for(point, [DB.data], ["db"], **facts)
 
 
 def test_the_more_exact_choice_wins_and_a_contradiction_is_refused():
@@ -96,6 +97,37 @@ def test_the_more_exact_choice_wins_and_a_contradiction_is_refused():
     assert choice_of(["volume/db"], ["service/db"]) == "set_aside"
     with pytest.raises(Refused, match="only one of them"):
         choice_of(["all"], ["all"])
+
+
+@pytest.mark.parametrize("entry", ["all", "service/db"])
+def test_only_the_exact_name_takes_the_backup_of_what_may_be_newer(entry):
+    assert choice_of([entry], []) == "set_aside_unrelated"
+
+
+def test_a_prescribed_copy_replaces_any_content_unless_that_is_named_to_be_kept():
+    assert choice_of([], ["all"], is_prescribed=True) == "replace"
+    with pytest.raises(Refused, match="both swarm_data_points and swarm_data_keep_content"):
+        choice_of([], ["service/db"], is_prescribed=True)
+
+
+def test_content_that_all_has_spared_gets_the_question():
+    side = {"files": 1, "size": 1, "newest": ""}
+    content = {"present": side, "backup": side, "may_be_newer": True}
+    failed = {"action": "failed", "other_content": content}
+    text = " ".join(kept_outcome({"w1": failed, "w2": SURVIVED}, take=["all"]).problems)
+    assert "may be NEWER" in text and "-e swarm_data_take_backup=all,volume/logs" in text
+    assert "-e swarm_data_keep_content=volume/logs" in text
+
+
+@pytest.mark.parametrize(("node_id", "choice"), [("id-w1", "fail"), ("id-new", "set_aside_unrelated")])
+def test_all_leaves_the_read_only_files_of_a_surviving_node(node_id, choice):
+    keys = copy_of("/srv/keys", "w1", use("web", "/srv/keys", 1, read_only=True))
+    point = point_of(dataclasses.replace(keys, node_id=node_id))
+    play = data_play(app("web", mount("/srv/keys", ReadOnly=True)), swarm_data_take_backup=["all"])
+    (target,) = _with_choices(
+        play, ChosenPoint(point, []), [RestoreTarget(point.copies[0], "w1", "/srv/keys", is_optional=True)]
+    )
+    assert target.other_content == choice
 
 
 def test_other_content_is_shown_beside_the_backup_with_a_command_for_each_choice():

@@ -1,7 +1,6 @@
 ---
 - name: Rebalance unevenly spread services (quorate.swarm.rebalance)
-  hosts: >-
-    {{ lookup('quorate.swarm.play_hosts', 'rebalance', workers=rebalance_move_data | default(false) | bool) }}
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'rebalance', workers=true) }}"
   strategy: linear
   gather_facts: false
   become: true

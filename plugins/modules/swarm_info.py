@@ -325,6 +325,11 @@ workloads:
       description: By the ID of a server, the IDs of the nodes with an ended task that its restart policy leaves down.
       type: dict
       version_added: 1.3.0
+    anonymous_volumes:
+      description: The anonymous volumes to which the tasks of this host have written, with C(task_id), C(target) and C(is_cache).
+      type: list
+      elements: dict
+      version_added: 2.0.0
     possibly_finished:
       description: IDs of the services that only resemble servers, and are down after an exit with status 0.
       type: list

@@ -14,8 +14,8 @@ description:
     finds the services whose spread differs from what the scheduler would choose now, and rebalances them.
   - A service that is even in itself moves if that takes a task to a node with at least two tasks fewer in total. If the update
     would stop all its tasks at once, as with one replica, O(services) must have its exact name. The same holds if it has a bind mount,
-    or an image without a digest, which another node may lack. Global services and jobs never move.
-  - An uneven service with local data is skipped. If O(services) has its exact name, the module fails before any change.
+    or an image without a digest, which another node may lack. A port in host mode rules such a move out. Global services and jobs never move.
+  - An uneven service with local data, or with files in an anonymous volume, is skipped. If O(services) has its exact name, the module fails before any change.
   - Services are updated one at a time, each until its tasks run. The module stops if an update is paused or rolled back.
   - It fails while a node is neither ready nor down, because the state of that node's tasks is unknown.
 extends_documentation_fragment:
@@ -55,6 +55,14 @@ options:
     description: Rebalance a service only if at least this many of its tasks are misplaced.
     type: int
     default: 1
+  anonymous_volumes:
+    description:
+      - For the ID of each node, the value C(workloads.anonymous_volumes) that M(quorate.swarm.swarm_info) returns on that node.
+      - A service with a task on any other node moves only if this manager has its image, and neither the image nor the spec
+        gives it an anonymous volume.
+    type: dict
+    default: {}
+    version_added: 2.0.0
   wait_timeout:
     description:
       - Seconds to wait for each new task, in addition to the service's update delay, monitor period and stop grace period.
@@ -102,7 +110,7 @@ services:
         - V(rebalanced) - the tasks were redistributed, or would be in check mode.
         - V(still_uneven) - the tasks were restarted, but the scheduler placed them unevenly again.
         - V(failed) - the run stopped here, see RV(services[].reason).
-        - V(local_data) - skipped, because tasks would leave their volumes behind.
+        - V(local_data) - skipped, because tasks would leave their volumes behind, or may lose the files in an anonymous one.
         - V(global), V(job) - skipped because of the service mode.
         - V(updating), V(paused), V(unsettled) - skipped, because an update is running, the last one failed, or not all tasks run.
         - V(not_judged) - skipped, because placement depends on generic resources or cluster volumes, or capacity is insufficient.
@@ -151,6 +159,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "labels": {"type": "list", "elements": "str", "default": []},
     "method": {"type": "str", "choices": ["force_update", "scale"], "default": "force_update"},
     "minimum_moves": {"type": "int", "default": 1},
+    "anonymous_volumes": {"type": "dict", "default": {}},
 }
 
 

@@ -25,6 +25,8 @@ class FakeServices:
             image cannot be pulled.
         favourite: The node that every new task is put on, if not on the emptiest.
         conflicts: How many updates are refused because somebody else was faster.
+        attachments: The tasks of standalone containers on overlay networks, which are listed only on request.
+        image_volumes: The VOLUME paths of every image; None if the manager has no image.
     """
 
     def __init__(self, swarm: FakeSwarm, services: list[dict[str, Any]], tasks: list[dict[str, Any]]) -> None:
@@ -36,6 +38,8 @@ class FakeServices:
         self.stuck = False
         self.favourite = ""
         self.conflicts = 0
+        self.attachments: list[dict[str, Any]] = []
+        self.image_volumes: list[str] | None = []
         self.updates = 0
         self._serial = 100
 
@@ -44,9 +48,20 @@ class FakeServices:
         api.answers["/services"] = lambda dummy: [200, list(self.services.values())]
         api.answers["/tasks"] = self._list
         for service_id in self.services:
+            self.install_image(
+                api, self.services[service_id]["Spec"]["TaskTemplate"].get("ContainerSpec", {}).get("Image")
+            )
             api.answers[f"GET /services/{service_id}"] = self._inspect
             api.answers[f"POST /services/{service_id}/update"] = self._update
         return self
+
+    def install_image(self, api: FakeApi, image: str | None) -> None:
+        api.answers.setdefault(f"GET /images/{image}/json", self._inspect_image)
+
+    def _inspect_image(self, request: Request) -> list[Any]:
+        if self.image_volumes is None:
+            return [404, {"message": "No such image"}]
+        return [200, {"Config": {"Volumes": {path: {} for path in self.image_volumes} or None}}]
 
     def held(self, name: str) -> dict[str, int]:
         """How many tasks of a service run on each node."""
@@ -60,7 +75,10 @@ class FakeServices:
         return [200, self.services[request.path.split("/")[2]]]
 
     def _list(self, request: Request) -> list[Any]:
-        chosen = json.loads(request.params.get("filters", "{}")).get("service", list(self.services))
+        filters = json.loads(request.params.get("filters", "{}"))
+        if "attachment" in filters.get("runtime", ()):
+            return [200, self.attachments]
+        chosen = filters.get("service", list(self.services))
         for service in self.services.values():
             self._step(service)
         return [200, [task for task in [*self.tasks, *self.history] if task["ServiceID"] in chosen]]
@@ -130,7 +148,7 @@ class FakeServices:
             for node in self.swarm.nodes.values()
             if node["Status"]["State"] == "ready" and node["Spec"]["Availability"] == "active"
         ]
-        load = collections.Counter(task["NodeID"] for task in self.tasks)
+        load = collections.Counter(task["NodeID"] for task in [*self.tasks, *self.attachments])
         self.tasks.append(
             api_task(
                 service["Spec"]["Name"],

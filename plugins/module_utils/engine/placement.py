@@ -132,10 +132,29 @@ def _suits(place: SchedulerNode, platform: Json) -> bool:
     return all(not value or place.has(name, value) for name, value in wanted.items())
 
 
+def host_ports(spec: Json) -> list[Json]:
+    """The ports that a service publishes in host mode, on the node of each task."""
+    return [port for port in (spec.get("EndpointSpec") or {}).get("Ports") or () if port.get("PublishMode") == "host"]
+
+
+def _reserved_ports(spec: Json) -> set[tuple[int, str]]:
+    """The numbers and protocols that the scheduler reserves for a task. A port without a number gets a free one."""
+    numbered = (port for port in host_ports(spec) if port.get("PublishedPort"))
+    return {(port["PublishedPort"], port.get("Protocol") or "tcp") for port in numbered}
+
+
+def nodes_with_port_taken(service: Json, services: t.Iterable[Json], tasks: t.Iterable[Task]) -> set[str]:
+    """The IDs of the nodes on which a task of another service has one of this service's ports in host mode."""
+    needed = _reserved_ports(service["Spec"])
+    if not needed:
+        return set()
+    rivals = {other["ID"] for other in services if needed & _reserved_ports(other["Spec"])} - {service["ID"]}
+    return {task.node_id for task in tasks if task.service_id in rivals and is_active(task)}
+
+
 def most_per_node(spec: Json) -> int:
     """How many tasks of a service one node may have, by its replica limit and its ports in host mode."""
-    ports = (spec.get("EndpointSpec") or {}).get("Ports") or ()
-    if any(port.get("PublishMode") == "host" and port.get("PublishedPort") for port in ports):
+    if _reserved_ports(spec):
         return 1
     return int((spec["TaskTemplate"].get("Placement") or {}).get("MaxReplicas") or 1 << 31)
 

@@ -74,6 +74,15 @@ class LocalData:
         return f"volume/{self.source}" if self.kind == "volume" else self.source
 
 
+@dataclasses.dataclass(frozen=True)
+class AnonymousVolume:
+    """An anonymous volume to which a running task has written. Its successor gets an empty one, even on the same node."""
+
+    task_id: str
+    target: str  #: the path in the container
+    is_cache: bool = False  #: whether its path or its files show that the next task does without the content
+
+
 def is_network_file_system(name: str) -> bool:
     return _NETWORK_FILE_SYSTEMS.fullmatch(name) is not None
 
@@ -162,9 +171,7 @@ def local_data(
         shared: Volumes and directories that were found to be shared storage on the node of the task.
     """
     name = spec["Name"]
-    labelled = [word.strip() for word in (spec.get("Labels") or {}).get(DISPOSABLE, "").split(",")]
-    declared = [*policy.disposable, *policy.shared, *shared, *("*" if word == "true" else word for word in labelled)]
-    harmless = _patterns_for(name, declared)
+    harmless = [*disposable_patterns(spec, policy), *_patterns_for(name, [*policy.shared, *shared])]
     found = []
     for mount in mounts_of(spec):
         written = mount.get("Source") or ""
@@ -172,6 +179,12 @@ def local_data(
         if _is_local(mount, harmless) and not is_named(source, harmless) and written not in harmless:
             found.append(LocalData("volume" if mount.get("Type") == "volume" else "bind mount", source))
     return tuple(found)
+
+
+def disposable_patterns(spec: Json, policy: Policy) -> list[str]:
+    """The patterns of the volumes and paths whose content a service may lose, from the policy and from its label."""
+    labelled = [word.strip() for word in (spec.get("Labels") or {}).get(DISPOSABLE, "").split(",")]
+    return _patterns_for(spec["Name"], [*policy.disposable, *("*" if word == "true" else word for word in labelled)])
 
 
 def writes_to_storage(spec: Json) -> bool:

@@ -17,6 +17,7 @@ from ..engine.host_storage import HostStorage
 from ..engine.model import Node, Task
 from ..engine.placement import SchedulerNode
 from ..engine.quorum import QuorumHealth
+from ..engine.storage import AnonymousVolume
 from ..engine.task_problems import TaskProblem
 from ..state.network_settings import NetworkSettings
 from ..state.origin_record import StateOrigin
@@ -170,6 +171,7 @@ class WorkloadInfo:
     anchors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see Workloads.anchors_of()
     abandoned: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see Workloads.abandoned_on()
     possibly_finished: list[str] = dataclasses.field(default_factory=list)  #: see Workloads.may_have_finished()
+    anonymous_volumes: list[AnonymousVolume] = dataclasses.field(default_factory=list)
 
     @classmethod
     def of(cls, workloads: Workloads, containers: t.Iterable[str] = (), shared: t.Iterable[str] = ()) -> WorkloadInfo:

@@ -76,6 +76,7 @@ class Effect:
     obstacle: str = ""  #: why a hold cannot keep the tasks
     hold: Hold | None = None  #: the hold that keeps them on the node; its start time is empty
     is_broken: bool = False  #: whether the service was failing or had never started, with no task that works
+    lost: tuple[str, ...] = ()  #: those of `anonymous` whose content matters
 
     @property
     def interrupts(self) -> bool:
@@ -86,6 +87,11 @@ class Effect:
     def where(self) -> str:
         """Service, volumes and node, for messages."""
         return f"service {self.service} has {', '.join(map(str, self.data))} on {self.node}"
+
+    @property
+    def loss(self) -> str:
+        """Service, lost volumes and node, for messages."""
+        return f"service {self.service} has written to an anonymous volume at {', '.join(self.lost)} on {self.node}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -150,6 +156,26 @@ class Impact:
     def require_data_stays(self, attempted: str, *, prefix: str = "", move_option: str = "") -> None:
         """Raise the refusal, if there is one."""
         refusal = self.refusal(attempted, prefix=prefix, move_option=move_option)
+        if refusal is not None:
+            raise refusal
+
+    def loss_refusal(self, attempted: str, *, prefix: str = "") -> Refused | None:
+        """The error for tasks that would lose the content of an anonymous volume, which neither a hold nor a move keeps."""
+        losing = [effect for effect in self.effects if effect.lost]
+        if self.allow_empty or not losing:
+            return None
+        entries = sorted({f"{effect.service}:{target}" for effect in losing for target in effect.lost})
+        return Refused(
+            attempted,
+            f"new tasks would start with empty volumes: {'; '.join(effect.loss for effect in losing)}",
+            "Copy the files into a named volume, and mount it at that path. "
+            f"If they may be lost, add {','.join(entries)} to {prefix}disposable_volumes",
+            services=sorted({effect.service for effect in losing}),
+        )
+
+    def require_no_loss(self, attempted: str, *, prefix: str = "") -> None:
+        """Raise the loss refusal, if there is one."""
+        refusal = self.loss_refusal(attempted, prefix=prefix)
         if refusal is not None:
             raise refusal
 
@@ -314,6 +340,11 @@ class _ServiceOnNode:
         is_unawaited = self._is_broken or self.workloads.runs_to_completion(self.service)
         is_awaited_one_shot = self.event.drains and is_labelled_one_shot(self.spec) and not self._is_broken
         counts_as_job = self.is_job or is_awaited_one_shot
+        # A job or a crashing service gets new volumes all the time. Rebalancing is optional, so it spares caches too.
+        tasks = () if is_unawaited else self.tasks
+        written = [volume for task in tasks for volume in self.workloads.anonymous_volumes_of(self.service, task)]
+        lost = {volume.target for volume in written if not volume.is_cache or self.event is Event.RECREATE}
+        in_spec = {mount.get("Target") or "" for mount in mounts_of(self.spec) if is_anonymous(mount)}
         return Effect(
             service_id=self.service["ID"],
             service=self.spec["Name"],
@@ -326,10 +357,11 @@ class _ServiceOnNode:
             has_taker=self._keeps_a_node() if fate is Fate.STOPS else fate is not Fate.STRANDED and self._has_taker(),
             is_outage=not goes_on and fate is not Fate.MOVES_FIRST,
             may_stay_dead=not (counts_as_job or is_restarted or is_parked),
-            anonymous=tuple(mount.get("Target") or "" for mount in mounts_of(self.spec) if is_anonymous(mount)),
+            anonymous=tuple(sorted(in_spec.union(volume.target for volume in written))),
             obstacle=self._obstacle() if fate is Fate.LEAVES_DATA and self.event.returns else "",
             hold=dataclasses.replace(self._hold(), unawaited=is_unawaited) if fate is Fate.KEPT else None,
             is_broken=self._is_broken,
+            lost=tuple(sorted(lost)),
         )
 
     def _fate(self) -> Fate:

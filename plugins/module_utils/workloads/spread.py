@@ -12,7 +12,7 @@ import typing as t
 from ..encoding import Json
 from ..engine.activity import runs_to_completion
 from ..engine.model import Task
-from ..engine.placement import SchedulerNode, capacity_by_node, is_active
+from ..engine.placement import SchedulerNode, capacity_by_node, host_ports, is_active
 from .overrides.placing_label import PLACING
 from .overrides.registry import overrides_of
 
@@ -128,7 +128,8 @@ def judge(
     obstacle = ""
     # The scheduler chooses between equal branches by chance. With start-first, it also counts the tasks that will stop.
     has_one_branch = len({tuple(branches[node]) for node in room}) == 1
-    if by_load and has_one_branch and movable == current:
+    has_host_port = bool(host_ports(service["Spec"]))  # its clients know the address of its node
+    if by_load and has_one_branch and movable == current and not has_host_port:
         wanted = _shift_to_lighter_nodes(even, room, load_of(tasks) - current)
     starts_first = (service["Spec"].get("UpdateConfig") or {}).get("Order") == "start-first"
     if starts_first and replicas > 1 and wanted != even:

@@ -20,10 +20,13 @@ from ..engine.purpose import PURPOSE, SCHEDULED, purpose_of
 from ..engine.running_tasks import by_position, by_service
 from ..engine.storage import (
     BACKUP,
+    AnonymousVolume,
     LocalData,
     Policy,
     bound_path,
+    disposable_patterns,
     driver_of,
+    is_named,
     is_network_file_system,
     is_shared_volume,
     local_data,
@@ -48,6 +51,8 @@ class Workloads:
     containers: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
     #: By node ID, its volumes and directories that are shared storage. Likewise.
     shared: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    #: By node ID, the anonymous volumes to which its tasks have written. A node that was not inspected has no entry.
+    anonymous: t.Mapping[str, t.Sequence[AnonymousVolume]] = dataclasses.field(default_factory=dict)
     #: By service ID, what a manager has concluded from the ended tasks, which `tasks` may lack.
     activities: t.Mapping[str, Activity] = dataclasses.field(default_factory=dict)
     #: The IDs of the jobs of any kind among those services.
@@ -122,6 +127,12 @@ class Workloads:
             "Node.Hostname": self.hostname(task.node_id),
         }
         return local_data(service["Spec"], self.policy, values=values, shared=self.shared.get(task.node_id, ()))
+
+    def anonymous_volumes_of(self, service: Json, task: Task) -> list[AnonymousVolume]:
+        """Return the anonymous volumes to which a task has written, except those that are declared disposable."""
+        own = [volume for volume in self.anonymous.get(task.node_id, ()) if volume.task_id == task.id]
+        disposable = disposable_patterns(service["Spec"], self.policy) if own else []
+        return [volume for volume in own if not is_named(volume.target, disposable)]
 
     def after_release(self, node_ids: t.Container[str]) -> Workloads:
         """The workloads once these nodes are back, with their held tasks on them again."""

@@ -163,5 +163,7 @@ def _refusal(candidate: _BackupCandidate, leader: str, *, has_peer: bool) -> str
         return f"{candidate.host} is the leader. To let it step down first, add -e backup_leader=step_down"
     if candidate.leads_others and leader == "step_down" and not has_peer:
         return f"{candidate.host} is the leader, and no other manager of its swarm is there to promote it again"
-    refusal = candidate.impact.refusal(f"stop {candidate.host}", prefix=SITE_PREFIX)
+    attempted = f"stop {candidate.host}"
+    impact = candidate.impact
+    refusal = impact.refusal(attempted, prefix=SITE_PREFIX) or impact.loss_refusal(attempted, prefix=SITE_PREFIX)
     return f"{refusal} For a hot backup, which stops nothing, add -e backup_method=hot" if refusal else ""

@@ -98,9 +98,9 @@ def workload_problem(workloads: Workloads, nodes: t.Sequence[Node], *, allow_out
         problems.append(str(restore))
     for node in nodes:
         impact = impact_of(workloads, [node.id], Event.MAINTAIN)
-        refusal = impact.refusal(f"maintain {node.hostname}", prefix=SITE_PREFIX)
-        if refusal:
-            problems.append(str(refusal))
+        attempted = f"maintain {node.hostname}"
+        refusals = (impact.refusal(attempted, prefix=SITE_PREFIX), impact.loss_refusal(attempted, prefix=SITE_PREFIX))
+        problems += [str(refusal) for refusal in refusals if refusal]
         if node.availability == "pause" and impact.stranded:
             names = ", ".join(effect.service for effect in impact.stranded)
             paused.append(

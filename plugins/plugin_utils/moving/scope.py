@@ -10,12 +10,11 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import is_job
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import (
     LocalData,
-    is_anonymous,
     local_data,
-    mounts_of,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Impact, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import FINISH_MOVE, Move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import ANONYMOUS, SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import (
@@ -28,7 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import ATTEMPTED, ServiceSlot, TaskLayout
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest, node_named
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.move_data import MoveDataOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX, unfinished_move
 
 
 class MoveScope:
@@ -66,6 +65,13 @@ class MoveScope:
         self.sources = sorted({*earlier, *request.nodes, *(group.source for group in self.groups)} - {self.target})
         for group in self.groups:
             require_movable(self.layout, group, bind_mounts=options.bind_mounts)
+            self._impact_of_stop(group).require_no_loss(ATTEMPTED, prefix=SITE_PREFIX)
+
+    def _impact_of_stop(self, group: MoveGroup) -> Impact:
+        """The impact of stopping all tasks of a group's services, on whichever node."""
+        workloads = self.layout.swarm.workloads
+        service_ids = {service["ID"] for service in workloads.services if service["Spec"]["Name"] in group.services}
+        return impact_of(workloads, workloads.nodes, Event.DRAIN, service_ids=service_ids)
 
     def _require_requested(self, move: Move) -> None:
         request = self._request
@@ -155,9 +161,9 @@ class MoveScope:
 
     def _warnings_of(self, group: MoveGroup) -> t.Iterator[str]:
         layout = self.layout
-        for name in group.services:
-            for mount in filter(is_anonymous, mounts_of(layout.specs[name])):
-                yield f"the anonymous volume of service {name} at {mount.get('Target')} will start empty"
+        effects = self._impact_of_stop(group).effects
+        for name, target in sorted({(effect.service, target) for effect in effects for target in effect.anonymous}):
+            yield f"the anonymous volume of service {name} at {target} will start empty"
         for task in (layout.located[slot] for slot in group.slots if slot in layout.located):
             if task.status is Status.LEFT:
                 yield f"{layout.name(task.home)} has an older copy of the data of {task.name}. The one in use will move"

@@ -30,6 +30,7 @@ def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Wor
         policy=Policy.from_options(vars(play.shared), SITE_PREFIX),
         containers={node_id: facts.containers for node_id, facts in local.items()},
         shared={node_id: facts.shared for node_id, facts in local.items()},
+        anonymous={node_id: facts.anonymous_volumes for node_id, facts in local.items()},
         activities=swarm.activities if swarm else {},
         anchors=swarm.anchors if swarm else {},
         abandoned=swarm.abandoned if swarm else {},

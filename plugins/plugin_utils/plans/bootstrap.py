@@ -312,6 +312,7 @@ def _impact_lines(infos: HostInfos, workloads: Workloads, wanted: t.Mapping[str,
         }
         impact = impact_of(future, [node_id], Event.DRAIN, service_ids=evicted)
         impact.require_data_stays("bootstrap the swarm", prefix=SITE_PREFIX)
+        impact.require_no_loss("bootstrap the swarm", prefix=SITE_PREFIX)
         lines += impact.lines()
     return lines
 

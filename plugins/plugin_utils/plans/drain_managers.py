@@ -126,6 +126,7 @@ def before_move(play: Play) -> Plan:
 
 def _checked_impact(play: Play, workloads: Workloads, targets: list[Node]) -> Impact:
     impact = impact_of(workloads, [node.id for node in targets], Event.DRAIN)
+    impact.require_no_loss(_ATTEMPTED, prefix=SITE_PREFIX)
     option = "drain_managers_move_data"
     impact.require_data_stays(_ATTEMPTED, prefix=SITE_PREFIX, move_option=option)
     if not play.options_for(DrainManagersOptions).allow_stranded:

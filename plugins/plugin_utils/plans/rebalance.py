@@ -9,6 +9,7 @@ import dataclasses
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import AnonymousVolume
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.rebalance import RebalanceResult
@@ -41,6 +42,7 @@ _LEFT_BECAUSE = {
 @dataclasses.dataclass(kw_only=True)
 class RebalancePlan(Plan):
     steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID for one manager of each swarm
+    anonymous_volumes: dict[str, list[AnonymousVolume]] = dataclasses.field(default_factory=dict)  #: by node ID
 
 
 @PLANNER.phase(required=["__rebalance_info"])
@@ -51,6 +53,11 @@ def plan(play: Play) -> RebalancePlan:
     return RebalancePlan(
         lines=[detail(f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services") for swarm in swarms],
         steps={str(swarm.host): swarm.cluster_id for swarm in swarms},
+        anonymous_volumes={
+            info.node_id: info.facts.workloads.anonymous_volumes
+            for info in play.infos.values()
+            if info.node_id and info.facts.workloads
+        },
     )
 
 
@@ -90,7 +97,11 @@ def report(play: Play) -> Plan:
     """Report the outcome for the services of each swarm."""
     outcomes = {host: with_progress(outcome) for host, outcome in play.outcomes("outcome", RebalanceResult).items()}
     swarms = list(_swarms(play))
-    summary = report_swarms(play.infos, swarms, outcomes, summarize)
+    # A silent worker only keeps the services that may have data on it from moving.
+    workers = set(play.groups.get(play.shared.swarm_workers_group, ()))
+    workers.difference_update(play.groups.get(play.shared.swarm_managers_group, ()))
+    others = {host: info for host, info in play.infos.items() if host not in workers}
+    summary = report_swarms(others, swarms, outcomes, summarize)
     summary.lines = [detail(line) if line not in summary.failures else line for line in summary.lines]
     report_blank_managers(summary, play, play.hosts)
     for swarm in swarms:

@@ -120,6 +120,7 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
     elif node and node.state == "ready":
         require_no_move_on(f"remove {name}", infos[through], [node_id])
     impact = impact_of(workloads, [node_id], Event.DRAIN)
+    impact.require_no_loss(f"remove {name}", prefix=SITE_PREFIX)
     option = "remove_node_move_data"
     impact.require_data_stays(f"remove {name}", prefix=SITE_PREFIX, move_option=option)
     if result.drain and not options.allow_stranded:

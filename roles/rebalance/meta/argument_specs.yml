@@ -36,7 +36,6 @@ argument_specs:
         description:
           - Also spread services with local data, as the role C(move_data) does.
           - The variables of that role apply. Moves need C(move_data_confirmed=true).
-          - Give this option with C(-e), so that the playbook includes the workers.
         type: bool
         default: false
         version_added: 1.1.0

@@ -1,5 +1,5 @@
 ---
-- name: Read the state of every manager
+- name: Read the state of every host
   quorate.swarm.swarm_info:
     gather: [nodes, identity, applications, overlay]
   register: __rebalance_info

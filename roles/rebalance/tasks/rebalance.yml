@@ -5,6 +5,7 @@
     labels: "{{ lookup('quorate.swarm.setting', 'rebalance_labels') }}"
     method: "{{ lookup('quorate.swarm.setting', 'rebalance_method') }}"
     minimum_moves: "{{ lookup('quorate.swarm.setting', 'rebalance_minimum_moves') }}"
+    anonymous_volumes: "{{ __rebalance_plan.anonymous_volumes }}"
   register: __rebalance_outcome
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- reported at the end, with the other swarms

@@ -62,6 +62,7 @@ from ...results.overlay import OverlayInfo
 from ...state import certificates, origin_record, rejoin_record
 from ...state.facts import SharedReading, StateFacts
 from ...workloads.workload import Workloads, read_workloads, shared_storage, volumes_of
+from ..hosts.anonymous_volumes import anonymous_volumes
 from ..hosts.read_storage import read_storage
 from .applications import Services, application_facts, await_probation, await_services
 from .reported_errors import engine_error, service_problems
@@ -191,7 +192,8 @@ def task_counts(running: t.Iterable[Task]) -> list[TaskCount]:
 
 def workload_facts(engine: Engine, is_manager: bool) -> WorkloadInfo:
     workloads = read_workloads(engine, Policy()) if is_manager else Workloads()
-    return WorkloadInfo.of(workloads, engine.plain_containers(), shared_storage(engine))
+    facts = WorkloadInfo.of(workloads, engine.plain_containers(), shared_storage(engine))
+    return dataclasses.replace(facts, anonymous_volumes=anonymous_volumes(engine))
 
 
 def address_facts(host: Host) -> list[AddressInfo]:

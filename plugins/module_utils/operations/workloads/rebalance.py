@@ -11,14 +11,17 @@ from __future__ import annotations
 import collections
 import dataclasses
 import fnmatch
+import json
+import posixpath
 import typing as t
+import urllib.parse
 
 from ...encoding import Json
 from ...engine.model import Task, replicas_of
-from ...engine.placement import is_active
-from ...engine.storage import Policy, mounts_of
+from ...engine.placement import is_active, nodes_with_port_taken
+from ...engine.storage import AnonymousVolume, Policy, disposable_patterns, is_anonymous, is_named, mounts_of
 from ...engine.survey import survey
-from ...errors import ELECTION_ERRORS, Refused, SwarmError, Unsettled, UpdateFailed
+from ...errors import ELECTION_ERRORS, EngineError, Refused, SwarmError, Unsettled, UpdateFailed
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...parsing.object_names import parse_object_name
@@ -96,6 +99,22 @@ def _doubt_about_other_nodes(spec: Json) -> str:
         if mount.get("Type") == "bind":
             return f"its bind mount {mount.get('Source')} may exist only on its present node"
     return ""
+
+
+def anonymous_targets(spec: Json, image_volumes: t.Iterable[str]) -> set[str]:
+    """The paths at which each task of a service gets a new volume, given the VOLUME paths of its image."""
+    mounts = {posixpath.normpath(mount.get("Target") or ""): mount for mount in mounts_of(spec)}
+    targets = {*mounts, *map(posixpath.normpath, image_volumes)}
+    return {target for target in targets if target not in mounts or is_anonymous(mounts[target])}
+
+
+def reported_volumes(option: Json) -> dict[str, list[AnonymousVolume]]:
+    """Parse the option anonymous_volumes. Raises Refused."""
+    try:
+        return {node_id: [AnonymousVolume(**volume) for volume in volumes] for node_id, volumes in option.items()}
+    except TypeError as error:
+        remedy = "Pass the value workloads.anonymous_volumes of swarm_info for the ID of each node"
+        raise Refused("read anonymous_volumes", f"an entry has the wrong form ({error})", remedy) from error
 
 
 def stall_timeout(spec: Json, wait_timeout: float) -> float:
@@ -176,6 +195,7 @@ class Rebalance:
         self._engine = host.engine
         self._params = host.params
         self._tasks: list[Task] = []  # those of the swarm, after the moves that are only foreseen
+        self._image_volumes: dict[str, list[str] | None] = {}
         self.results: list[ServiceBalance] = []
         self.unmatched_labels: list[str] = []
         self.underused_nodes: dict[str, int] = {}
@@ -193,7 +213,9 @@ class Rebalance:
         patterns = {_pattern(wanted) for wanted in self._params["services"]}
         named = [service["ID"] for service in chosen if _names(service) & patterns]
         uneven = [service_id for service_id in named if self._judge(service_id).verdict == "uneven"]
-        self._impact(uneven).require_data_stays("rebalance services", move_option="rebalance_move_data")
+        impact = self._impact(uneven)
+        impact.require_no_loss("rebalance services")
+        impact.require_data_stays("rebalance services", move_option="rebalance_move_data")
         if self._params["method"] == "scale" and not self._workloads.policy.allow_empty:
             self._require_interchangeable_slots(chosen)
         for service in chosen:
@@ -206,18 +228,25 @@ class Rebalance:
             interrupted = {service["ID"] for service in chosen if _stops_all_tasks(service["Spec"])}
             at_risk = interrupted | {service["ID"] for service in chosen if _doubt_about_other_nodes(service["Spec"])}
             allowed = [entry for entry in self.results if entry.id in named or entry.id not in at_risk]
-            self._relieve_nodes(sorted(allowed, key=lambda entry: entry.id in interrupted))
+            if not self._relieve_nodes(sorted(allowed, key=lambda entry: entry.id in interrupted)):
+                return
         self._note_crowded_services()
 
-    def _relieve_nodes(self, entries: t.Sequence[ServiceBalance]) -> None:
-        """Move crowded services without local data. One move can make room for another, and each evens out the load."""
+    def _relieve_nodes(self, entries: t.Sequence[ServiceBalance]) -> bool:
+        """Move crowded services without data. One move can make room for another, and each evens out the load.
+
+        Returns: False after the first move that has missed. The scheduler then sees a load that this run does not.
+        """
         has_moved = True
         while has_moved:
             has_moved = False
             for entry in entries:
-                if self._is_crowded(entry) and not self._local_data(entry.id):
+                if self._is_crowded(entry) and not self._has_data(entry.id):
                     self._move(entry, self._judge(entry.id))
+                    if entry.outcome == "still_uneven":
+                        return False
                     has_moved = True
+        return True
 
     def _note_crowded_services(self) -> None:
         """Mark as many of the remaining services as would have to move, first those without local data."""
@@ -227,16 +256,17 @@ class Rebalance:
             entry.reason = self._judge(entry.id).reason
         entries = [entry for entry in even if self._is_crowded(entry)]
         if any(entry.reason for entry in even):  # those services could make room without a move of data
-            entries = [entry for entry in entries if not self._local_data(entry.id)]
-        for entry in sorted(entries, key=lambda entry: bool(self._local_data(entry.id))):
+            entries = [entry for entry in entries if not self._has_data(entry.id)]
+        for entry in sorted(entries, key=lambda entry: self._has_data(entry.id)):
             if not self._is_crowded(entry):
                 continue
             spread = self._judge(entry.id)
             self._tasks = after_moves(self._tasks, entry.id, spread)
             entry.moves = spread.moves
-            if where := self._local_data(entry.id):
+            if self._has_data(entry.id):
                 entry.outcome = "local_data"
-                entry.reason = f"{where}. To relieve that node, use quorate.swarm.move_data"
+                movable = f"{self._local_data(entry.id)}. To relieve that node, use quorate.swarm.move_data"
+                entry.reason = self._anonymous_data(entry.id) or movable
                 continue
             entry.outcome = "crowded"
             entry.reason = _doubt_about_other_nodes(self._services[entry.id]["Spec"])
@@ -261,7 +291,8 @@ class Rebalance:
     def _read_swarm(self) -> None:
         """Read the swarm. Raises Unsettled while the state of a node, and so of its tasks, is unknown."""
         survey(self._engine, settled=True).require_manager()
-        self._workloads = read_workloads(self._engine, Policy.from_options(self._params))
+        workloads = read_workloads(self._engine, Policy.from_options(self._params))
+        self._workloads = dataclasses.replace(workloads, anonymous=reported_volumes(self._params["anonymous_volumes"]))
         nodes = self._workloads.nodes.values()
         unsure = [f"{node.name}: {node.state}" for node in nodes if node.state not in ("ready", "down")]
         if unsure:
@@ -273,7 +304,16 @@ class Rebalance:
         times = collections.Counter(node.hostname for node in nodes)
         self._names = {node.id: node.hostname if times[node.hostname] == 1 else node.name for node in nodes}
         self._services = {service["ID"]: dict(service) for service in self._workloads.services}
-        self._tasks = list(self._workloads.tasks)
+        self._tasks = [*workloads.tasks, *self._unlisted_tasks()]
+
+    def _unlisted_tasks(self) -> list[Task]:
+        """Read the tasks that the scheduler counts, but the engine lists only on request.
+
+        A standalone container has one for each overlay network that it is attached to.
+        """
+        params = {"filters": json.dumps({"runtime": ["attachment", "plugin"]})}
+        listed = self._engine.call("GET", "/tasks", attempted="read the network attachments", params=params)
+        return [Task.from_api(task) for task in listed]
 
     def _impact(self, service_ids: t.Container[str]) -> Impact:
         return impact_of(self._workloads, self._workloads.nodes, Event.RECREATE, service_ids=service_ids)
@@ -282,8 +322,48 @@ class Rebalance:
         """Describe the data that the tasks of a service would leave behind; empty if there is none."""
         return "; ".join(effect.where for effect in self._impact([service_id]).with_fate(Fate.LEAVES_DATA))
 
+    def _anonymous_data(self, service_id: str) -> str:
+        """Describe the content that the tasks of a service would or might lose, with the remedy; empty if there is none."""
+        impact = self._impact([service_id])
+        name = self._services[service_id]["Spec"]["Name"]
+        if losses := [effect.loss for effect in impact.effects if effect.lost]:
+            entries = sorted({f"{name}:{target}" for effect in impact.effects for target in effect.lost})
+            return f"{'; '.join(losses)}. If those files may be lost, add {','.join(entries)} to disposable_volumes"
+        unseen = [effect.node for effect in impact.effects if effect.node_id not in self._workloads.anonymous]
+        if unseen and self._may_have_anonymous_volume(self._services[service_id]["Spec"]):
+            return (
+                f"service {name} may have files in an anonymous volume on {', '.join(unseen)}, which this run has not "
+                "inspected. Run the playbook quorate.swarm.rebalance on all nodes"
+            )
+        return ""
+
+    def _may_have_anonymous_volume(self, spec: Json) -> bool:
+        """Whether the spec and this manager's copy of the image leave room for a volume that is not disposable."""
+        image = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or ""
+        if image not in self._image_volumes:
+            self._image_volumes[image] = self._read_image_volumes(image)
+        declared = self._image_volumes[image]
+        disposable = disposable_patterns(spec, self._workloads.policy)
+        if declared is None:
+            return "*" not in disposable
+        return not all(is_named(target, disposable) for target in anonymous_targets(spec, declared))
+
+    def _read_image_volumes(self, image: str) -> list[str] | None:
+        """Read the VOLUME paths of an image. None if this manager lacks the image."""
+        path = f"/images/{urllib.parse.quote(image, safe='/:@')}/json"
+        try:
+            details = self._engine.call("GET", path, attempted=f"read the image {image}")
+        except EngineError:
+            return None
+        return list((details.get("Config") or {}).get("Volumes") or ())
+
+    def _has_data(self, service_id: str) -> bool:
+        return bool(self._local_data(service_id) or self._anonymous_data(service_id))
+
     def _bound_to_data(self, service_id: str) -> str:
         """Why a service must stay where it is; empty when its tasks may move."""
+        if not self._workloads.policy.allow_empty and (anonymous := self._anonymous_data(service_id)):
+            return anonymous
         where = self._local_data(service_id)
         if where and not self._workloads.policy.allow_empty:
             return f"{where}. To move it without its data, set allow_empty_volumes=true; with its data, rebalance_move_data=true"
@@ -294,7 +374,10 @@ class Rebalance:
     def _judge(self, service_id: str) -> Spread:
         if service_id not in self._services:
             raise Refused(f"rebalance service {service_id}", "it was removed meanwhile", "Run again")
-        return judge(self._services[service_id], self._workloads.places, self._tasks, by_load=True)
+        service = self._services[service_id]
+        taken = nodes_with_port_taken(service, self._services.values(), self._tasks)
+        places = [place for place in self._workloads.places if place.node.id not in taken]
+        return judge(service, places, self._tasks, by_load=True)
 
     def _counts_by_host(self, spread: Spread, counts: t.Mapping[str, int]) -> dict[str, int]:
         """Numbers of tasks by host name, on the nodes that have one or may have one."""

@@ -110,9 +110,10 @@ def test_a_forced_update_writes_the_whole_service_once(
 
 @pytest.mark.parametrize(("method", "told"), [("force_update", 1), ("scale", 0)])
 def test_an_image_without_a_digest_is_told(
-    run_module: RunModule, services: FakeServices, warnings: list[str], method: str, told: int
+    api: FakeApi, run_module: RunModule, services: FakeServices, warnings: list[str], method: str, told: int
 ) -> None:
     services.services["id-web"]["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] = "web:1"
+    services.install_image(api, "web:1")
     run_module(swarm_rebalance.main, services=["web"], method=method, check=True)
     assert [text.partition(",")[0] for text in warnings] == ["service web: its image web:1 has no digest"] * told
 
@@ -351,6 +352,7 @@ def test_a_crowded_service_says_if_its_image_may_be_local(api, run_module, swarm
     services = deploy(api, swarm, ALL_ON_W2)
     first = with_outcome(run_module(swarm_rebalance.main, services=["*"]), "crowded")[0]
     services.services[f"id-{first}"]["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] = "built:here"
+    services.install_image(api, "built:here")
     result = run_module(swarm_rebalance.main, services=["*"])
     assert [entry["name"] for entry in result["services"] if "built:here" in entry["reason"]] == [first]
 
@@ -458,3 +460,107 @@ def test_one_run_balances_the_nodes_and_a_second_changes_nothing(api, run_module
     run_module(swarm_rebalance.main, services=SIX)
     assert max(load_of(services)) - min(load_of(services)) <= 1
     assert not run_module(swarm_rebalance.main, services=SIX)["changed"]
+
+
+def test_standalone_containers_on_overlay_networks_count_as_load(api, run_module, swarm):
+    services = deploy(api, swarm, ALL_ON_W2)
+    services.attachments = [{**task, "ServiceID": ""} for task in tasks_of("attached", {"m1": 6, "w1": 6})]
+    result = run_module(swarm_rebalance.main, services=SIX)
+    assert (set(outcomes(result).values()), result["underused_nodes"], writes(api)) == ({"even"}, {}, [])
+
+
+def test_no_further_service_restarts_after_a_move_that_has_missed(api, run_module, swarm):
+    deploy(api, swarm, ALL_ON_W2).favourite = "w2"
+    result = run_module(swarm_rebalance.main, services=SIX)
+    assert (len(writes(api)), with_outcome(result, "still_uneven"), result["underused_nodes"]) == (1, ["admin"], {})
+
+
+def publish(services, name, mode, protocol="tcp"):
+    port = {"PublishMode": mode, "PublishedPort": 80, "TargetPort": 80, "Protocol": protocol}
+    services.services[f"id-{name}"]["Spec"]["EndpointSpec"] = {"Ports": [port]}
+
+
+@pytest.mark.parametrize(("mode", "outcome"), [("host", "even"), ("ingress", "rebalanced")])
+def test_the_load_does_not_move_a_port_to_another_address(api, run_module, swarm, mode, outcome):
+    publish(deploy(api, swarm, ALL_ON_W2), "api", mode)
+    assert outcomes(run_module(swarm_rebalance.main, services=["api"])) == {"api": outcome}
+
+
+@pytest.mark.parametrize(("protocol", "outcome"), [("tcp", "even"), ("udp", "rebalanced")])
+def test_a_zone_in_which_the_port_is_taken_gets_no_task(api, run_module, swarm, protocol, outcome):
+    services = deploy(api, swarm, {"web": {"m1": 1, "w2": 1}, "proxy": {"w1": 1}})
+    for node, zone in (("m1", "a"), ("w2", "a"), ("w1", "b")):
+        swarm.nodes[f"id-{node}"]["Spec"]["Labels"] = {"zone": zone}
+    by_zone = {"Preferences": [{"Spread": {"SpreadDescriptor": "node.labels.zone"}}]}
+    services.services["id-web"]["Spec"]["TaskTemplate"]["Placement"] = by_zone
+    publish(services, "web", "host")
+    publish(services, "proxy", "host", protocol)
+    assert outcomes(run_module(swarm_rebalance.main, services=["web"], check=True)) == {"web": outcome}
+
+
+# -- anonymous volumes -------------------------------------------------------------------------------------------
+
+
+def written_by(services, *names, is_cache=False):
+    """The option anonymous_volumes after an inspection of all nodes, if these services have written to /data."""
+    found = {node_id: [] for node_id in services.swarm.nodes}
+    for task in services.tasks:
+        if task["ServiceID"][3:] in names:
+            found[task["NodeID"]].append({"task_id": task["ID"], "target": "/data", "is_cache": is_cache})
+    return found
+
+
+@pytest.mark.parametrize("is_cache", [False, True])
+@pytest.mark.parametrize("chosen", [["*"], SIX])
+def test_the_load_never_empties_an_anonymous_volume(api, run_module, swarm, chosen, is_cache):
+    volumes = written_by(deploy(api, swarm, ALL_ON_W2), *SIX, is_cache=is_cache)
+    result = run_module(swarm_rebalance.main, services=chosen, anonymous_volumes=volumes, allow_empty_volumes=True)
+    assert (writes(api), with_outcome(result, "crowded"), len(with_outcome(result, "local_data"))) == ([], [], 4)
+
+
+def test_services_with_empty_anonymous_volumes_move_instead(api, run_module, swarm):
+    services = deploy(api, swarm, ALL_ON_W2)
+    services.image_volumes = ["/data"]
+    result = run_module(swarm_rebalance.main, services=SIX, anonymous_volumes=written_by(services, "admin", "api"))
+    assert with_outcome(result, "rebalanced") == ["auth", "mail", "search", "shop"]
+
+
+@pytest.mark.parametrize("method", METHODS)
+def test_an_uneven_service_keeps_its_anonymous_volume_until_that_is_disposable(api, run_module, services, method):
+    options = {"method": method, "anonymous_volumes": written_by(services, "web")}
+    skipped = run_module(swarm_rebalance.main, services=["*"], **options)
+    refused = run_module(swarm_rebalance.main, services=["web"], **options)
+    assert (outcomes(skipped)["web"], refused["error"], writes(api)) == ("local_data", "refused", [])
+    for text in (skipped["services"][-1]["reason"], refused["msg"]):
+        assert "add web:/data to disposable_volumes" in text
+    done = run_module(swarm_rebalance.main, services=["web"], disposable_volumes=["web:/data"], **options)
+    assert outcomes(done) == {"web": "rebalanced"}
+
+
+@pytest.mark.parametrize(
+    ("image_volumes", "mount", "disposable", "outcome"),
+    [
+        (["/data"], None, [], "local_data"),
+        (["/data/"], {"Type": "tmpfs", "Target": "/data"}, [], "rebalanced"),
+        (["/data"], None, ["web:/data"], "rebalanced"),
+        ([], {"Type": "volume", "Target": "/data"}, [], "local_data"),
+        (None, None, [], "local_data"),
+        (None, None, ["web:*"], "rebalanced"),
+    ],
+)
+def test_the_image_decides_for_a_node_that_was_not_inspected(
+    run_module, services, image_volumes, mount, disposable, outcome
+):
+    services.image_volumes = image_volumes
+    services.services["id-web"]["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = [mount] if mount else []
+    result = run_module(
+        swarm_rebalance.main, services=["web"], disposable_volumes=disposable, anonymous_volumes={"id-m1": []}
+    )
+    assert outcomes(result) == {"web": outcome}
+    assert ("on w2, which this run has not inspected" in result["services"][0]["reason"]) is (outcome == "local_data")
+
+
+@pytest.mark.parametrize("volumes", [None, ["/data"], [{"path": "/data"}]])
+def test_malformed_anonymous_volumes_are_refused(api, run_module, services, volumes):
+    result = run_module(swarm_rebalance.main, services=["*"], anonymous_volumes={"id-w2": volumes})
+    assert (result["error"], writes(api)) == ("refused", [])

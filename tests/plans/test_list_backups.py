@@ -66,9 +66,9 @@ def test_it_lists_points_without_any_node_and_names_the_managers(site):
     (point,) = found["points"]
     assert (point["id"], point["cluster_id"], point["state"]) == (site.point, RED, "complete")
     assert (point["content"], point["size"]) == (CONTENT, len("orders" + "first queue" + "second queue"))
-    assert not run.failures
+    assert "m3" in run.failures["m1"]
     assert all(f"NOT READ: the backup directory of {host}" in "".join(run.lines) for host in ("m1", "m2", "m3"))
-    assert "m3" in listed(site, list_backups_require_all=True)[0].failures["m1"]
+    assert not listed(site, list_backups_require_all=False)[0].failures
 
 
 @pytest.mark.parametrize(
@@ -135,6 +135,7 @@ def test_a_lost_or_invalid_place_does_not_hide_a_copy(site):
     assert "no such entry" in listed(site, swarm_data_use_copy="other")[0].failures["m1"]
     site.options["swarm_data_copies"].append({"colour": "red"})
     lost = {"directory": str(site.controller / "gone"), "password_file": str(site.controller / "gone/password")}
+    site.options["list_backups_require_all"] = False
     run, found = listed(site, swarm_data_repository=lost, swarm_copies=[{"host": "none", "directory": "/srv"}])
     assert not run.failures and [each["place"] for each in found["points"]] == ["vault"]
     unread = [each["place"] for each in found["unread"][-3:]]
@@ -143,7 +144,7 @@ def test_a_lost_or_invalid_place_does_not_hide_a_copy(site):
 
 def test_it_fails_if_places_are_unread_and_nothing_was_found(site):
     site.options["swarm_data_repository"]["password"] = "another"
-    assert "wrong password" in listed(site)[0].failures["m1"]
+    assert "wrong password" in listed(site, list_backups_require_all=False)[0].failures["m1"]
 
 
 def test_it_can_be_limited_to_one_swarm(site):

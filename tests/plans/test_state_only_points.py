@@ -56,7 +56,7 @@ def test_a_swarm_without_data_comes_back_from_its_secondary_repository(scene, mo
     verified = verify(scene.site, scene.options, monkeypatch, {})
     for host in scene.site.world.hosts.values():
         host["unreachable"] = "it is off"
-    listed = Run(scene.site.world, "list_backups", scene.options)
+    listed = Run(scene.site.world, "list_backups", {**scene.options, "list_backups_require_all": False})
     for host in scene.site.world.hosts.values():
         host["unreachable"] = ""
     for run in (verified, listed):

@@ -30,7 +30,7 @@ def test_each_copy_of_archives_is_listed_once_or_named(site: Site, down: list[st
     for name in down:
         site.world.hosts[name]["unreachable"] = "it is off"
     run = site.play("list_backups", swarm_copies=copies)
-    assert run.status == 0, run.output
+    assert run.status == 2, run.output
     assert sum(line.endswith(f"  {archive.name}") for line in run.output.splitlines()) == 3
     for place in ("near on the controller", "/srv/far on w1", f"restic on {reader}"):
         assert f"{place}, newest first" in run.output

@@ -120,7 +120,7 @@ def test_a_restored_volume_is_ignored_until_a_service_runs_on_it(lab, run):
 def test_the_list_has_every_place_and_the_verification(run, storage):
     run("backup")
     run("verify_backup", "verify_backup_host=m1", "verify_backup_data=true", "verify_backup_level=raft")
-    found = run("list_backups", "list_backups_require_all=true").stats["quorate_list_backups"]
+    found = run("list_backups").stats["quorate_list_backups"]
     copied = [(file.name, file.stat().st_size, "complete") for file in (storage / "archives").glob("swarm_*")]
     listed = [(each["name"], each["size"], each["state"]) for each in found["archives"]]
     assert listed == [max(copied), *sorted(copied, reverse=True)]
@@ -138,7 +138,7 @@ def test_a_copy_serves_without_the_node_and_the_first_repository(lab, run, stora
     identity = markers.tasks(lab, 2)["db.1"].identity
     lab.host("m1").cut()
     shutil.rmtree(storage / "data")
-    found = run("list_backups").stats["quorate_list_backups"]
+    found = run("list_backups", "list_backups_require_all=false").stats["quorate_list_backups"]
     assert [each["place"] for each in found["unread"]] == ["the backup directory of m1", str(storage / "data")]
     newer, older = (each["id"] for each in found["points"])
 

@@ -153,10 +153,7 @@ def _queries(play: Play) -> dict[str, list[CopyQuery]]:
     required=["__list_backups_local", "__list_backups_destinations", "__list_backups_copied", "__list_backups_points"]
 )
 def report(play: Play) -> BackupList:
-    """Report the backups of all locations.
-
-    After a disaster some places are always gone, so they fail the run only if no backup is left, or on request.
-    """
+    """Report the backups of all locations. One that cannot be read fails the run, since it may have the newest."""
     found = BackupList()
     for host, outcome in play.outcomes("local", StoredArchives).items():
         found.add_archives(f"the backup directory of {host}", outcome, _wanted_swarm(play, host))
@@ -167,8 +164,10 @@ def report(play: Play) -> BackupList:
             found.add_points(repository)
     unread = [with_severity(f"NOT READ: {source.place}: {source.problem}", Severity.WARNING) for source in found.unread]
     found.lines += unread
-    if play.options_for(ListBackupsOptions).require_all or not (found.archives or found.points):
+    if not (found.archives or found.points):
         found.failures = unread
+    elif unread and play.options_for(ListBackupsOptions).require_all:
+        found.failures = [*unread, "If those places are lost, accept this list: add -e list_backups_require_all=false"]
     points = {(point["cluster_id"], point["id"]) for point in found.points}
     archives = {archive["name"] for archive in found.archives}
     found.verdict = [f"Found {counted(len(points), 'recovery point')} and {counted(len(archives), 'archive')}."]

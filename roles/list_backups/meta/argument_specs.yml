@@ -9,10 +9,10 @@ argument_specs:
       - It names each place that it could not read.
     options:
       list_backups_require_all:
-        description: Fail if any manager, destination or repository cannot be read. By default, an unreadable location
+        description: Fail if any manager, destination or repository cannot be read. With V(false), an unreadable location
           fails the run only if no backup was found.
         type: bool
-        default: false
+        default: true
       list_backups_inspect:
         description:
           - Maximum number of archives or manifests to read in each location. The others are listed by their names and

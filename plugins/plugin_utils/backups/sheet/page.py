@@ -157,7 +157,7 @@ class _SheetPage:
         yield "play quorate.swarm.prepare  # if restic is too old, add -e prepare_restic=official"
         sources = list(self._archive_sources())
         if self._site.repositories:
-            yield "play quorate.swarm.list_backups"
+            yield "play quorate.swarm.list_backups -e list_backups_require_all=false"
             if len(self._site.repositories) > 1:
                 yield "# A copy can be behind. List each repository in turn (swarm_data_copies above), and take the newest."
             yield "# latest takes the newest good copy of each volume, also from incomplete points. Read the plan's warnings."

@@ -10,5 +10,5 @@ import dataclasses
 
 @dataclasses.dataclass(frozen=True)
 class ListBackupsOptions:
-    require_all: bool = False
+    require_all: bool = True
     inspect: int = 20

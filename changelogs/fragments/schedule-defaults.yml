@@ -8,6 +8,9 @@ breaking_changes:
   - >-
     schedule - if you run it in a directory with ``ansible.cfg`` above the inventory, your job starts there. To keep
     the inventory's directory, set ``schedule_directory``.
+  - >-
+    schedule - a job for root is refused if its backups would go to root's ``~`` instead of yours. Set
+    ``schedule_user``, or use an absolute path.
 bugfixes:
   - schedule - the remedy of a failed trial offers ``schedule_directory``, and no longer replaces ``schedule_arguments``.
   - schedule - the trial of ``backup_data`` accepts a repository that only the managers have.

@@ -67,7 +67,9 @@ class PreflightFindings:
         default_factory=list
     )  #: compared variables that the schedule sets with -e
     has_data_repository: bool = False
-    in_home: list[str] = dataclasses.field(default_factory=list)  #: variables with a repository below `~`
+    in_home: list[str] = dataclasses.field(
+        default_factory=list
+    )  #: variables with a repository or destination below `~`
     missing_escrow: str = ""  #: the absolute path of an escrow file that does not exist
 
     def as_line(self) -> str:
@@ -109,8 +111,7 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
         values = {name: _value(settings, name) for name in _names_read_by(role)}
         if values.get(heartbeat_urls.VARIABLE):
             Monitor.parse(values[heartbeat_urls.VARIABLE])
-        for copy in values.get("swarm_copies") or ():
-            parse_copy_entry(copy)
+        destinations = [parse_copy_entry(copy) for copy in values.get("swarm_copies") or ()]
         if escrow := escrow_of(action, settings):
             escrow.entries()
         if (file := values.get("swarm_escrow_file")) and not os.path.exists(parse_path(file)):
@@ -120,6 +121,8 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
             if repository.is_directory:
                 findings.notes.append(f"{repository.variable} is {repository.location}")
         findings.in_home = [name for name in (MAIN, COPIES) if findings.notes and _names_home(values.get(name))]
+        if any(_names_home(entry.get("directory")) for entry in destinations if entry.get("host") == "localhost"):
+            findings.in_home.append("swarm_copies")
     except SwarmError as error:
         findings.problem = findings.problem or str(error)
     return findings

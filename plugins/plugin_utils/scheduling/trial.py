@@ -126,14 +126,21 @@ class ScheduleTrial:
         ]
 
     def _other_home(self, hosts: list[PreflightFindings], caller: str) -> t.Iterator[str]:
+        """Warn if the schedule stores its backups where the caller's runs do not look.
+
+        Raises Refused for root, which is only the default, whereas another user was chosen on purpose.
+        """
         names = sorted({name for findings in hosts for name in findings.in_home})
-        if names and caller not in ("", self.user):
-            yield (
-                warning(
-                    f"the ~ in {' and '.join(names)} is another directory for {self.user} than for you, so your own "
-                    f"runs and restores will not see the schedule's recovery points. Use an absolute path, or add -e schedule_user={caller}"
-                )
-            )
+        if not names or caller in ("", self.user):
+            return
+        cause = (
+            f"the ~ in {' and '.join(names)} is another directory for {self.user} than for you, so your own runs and "
+            "restores will not see the schedule's backups"
+        )
+        remedy = f"Use an absolute path, or add -e schedule_user={caller}"
+        if self.user == "root":
+            raise self._refusal(cause, remedy)
+        yield warning(f"{cause}. {remedy}")
 
     def _require_settings(self, hosts: list[PreflightFindings], given: t.Mapping[str, str]) -> None:
         compared = [findings for findings in hosts if findings.fingerprints]

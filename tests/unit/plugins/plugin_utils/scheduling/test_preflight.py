@@ -105,6 +105,8 @@ def test_a_repository_that_depends_on_the_user_is_noticed(tmp_path):
     assert findings("backup_data", swarm_data_repository="~/data").in_home == ["swarm_data_repository"]
     found = findings("backup_data", swarm_data_repository=f"{tmp_path}/data", swarm_data_copies=["~/copy"])
     assert found.in_home == ["swarm_data_copies"]
+    assert findings("backup", swarm_copies=["~/archives"]).in_home == ["swarm_copies"]
+    assert findings("backup", swarm_copies=["/srv", {"host": "nas", "directory": "~/archives"}]).in_home == []
 
 
 def test_only_a_manager_needs_a_data_repository_of_its_own():

@@ -146,10 +146,18 @@ def test_a_job_starts_in_the_working_directory_only_if_that_is_its_project(proje
     assert Invocation.current().project_for(own) == ""
 
 
-@pytest.mark.parametrize(("caller", "warns"), [("ops", True), ("root", False), ("", False)])
+@pytest.mark.parametrize(("caller", "warns"), [("ops", True), ("backup", False), ("", False)])
 def test_a_repository_in_the_home_of_another_user_is_a_warning(caller, warns):
-    lines = TRIAL.judge(result(PreflightFindings("m1", in_home=["swarm_data_repository"])), {}, caller=caller)
+    found = result(PreflightFindings("m1", in_home=["swarm_data_repository"]))
+    lines = dataclasses.replace(TRIAL, user="backup").judge(found, {}, caller=caller)
     assert any(line.startswith("WARNING: the ~ in swarm_data_repository") for line in lines) is warns
+
+
+def test_backups_do_not_go_to_the_home_of_root_by_default():
+    found = result(PreflightFindings("m1", in_home=["swarm_copies"]))
+    with pytest.raises(Refused, match="the ~ in swarm_copies.*add -e schedule_user=ops"):
+        TRIAL.judge(found, {}, caller="ops")
+    assert "WARNING" not in str(TRIAL.judge(found, {}, caller="root"))
 
 
 def test_an_escrow_that_the_schedule_cannot_find_is_a_warning():

@@ -13,7 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor, Signal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Signal, monitor_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import (
     OPERATIONS,
     failure_reason,
@@ -55,7 +55,7 @@ class ActionModule(ActionBase):
         succeeded = good_hosts(operation, variables)
         warnings = [] if found.is_complete else [str(UNREADABLE)]
         lines = set()
-        for url, hosts in sorted(found.urls.items()):
+        for urls, hosts in sorted(found.urls.items()):
             if not reason and not is_served(operation, variables, hosts):
                 warnings.append(
                     f"The monitor of {abridged(hosts)} gets no heartbeat: no swarm of these hosts was backed up."
@@ -69,8 +69,10 @@ class ActionModule(ActionBase):
             elif operation == "verify_backup" and found.are_shared:
                 signal = Signal.LOG
             try:
-                Monitor.parse(url).send(signal, message)
-                lines.add(_LINES[signal])
+                if monitor := monitor_for(urls, signal):
+                    monitor.send(signal, message)
+                if monitor or urls.heartbeat:
+                    lines.add(_LINES[signal])
             except SwarmError as error:
                 warnings.append(str(error))
         for line in () if warnings else sorted(lines):

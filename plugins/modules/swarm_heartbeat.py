@@ -14,6 +14,7 @@ version_added: 1.1.0
 description:
   - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - It requests the URL in the variable C(swarm_heartbeat_url), with the outcome that the role has registered.
+    A failure goes to C(swarm_heartbeat_failure_url) instead, if that is set.
   - A request that fails is a warning. In check mode nothing is sent.
 extends_documentation_fragment:
   - quorate.swarm.attributes

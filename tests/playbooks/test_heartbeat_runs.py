@@ -32,10 +32,10 @@ def swarm(site: Site) -> Site:
     return site
 
 
-def set_in_inventory(site: Site, host: str, url: str) -> None:
+def set_in_inventory(site: Site, host: str, url: str, name: str = "swarm_heartbeat_url") -> None:
     folder = site.world.folder / "host_vars"
     folder.mkdir(exist_ok=True)
-    (folder / f"{host}.yml").write_text(yaml.safe_dump({"swarm_heartbeat_url": url}))
+    (folder / f"{host}.yml").write_text(yaml.safe_dump({name: url}))
 
 
 def role(name: str, tasks_from: str = "main", **variables: Any) -> dict[str, Any]:
@@ -59,6 +59,15 @@ def test_a_backup_reports_once_and_never_shows_the_url(swarm: Site, monitor: Fak
     run = swarm.play("backup", HOT, "-vvvv")
     assert (run.status, monitor.events) == (0, [("up", "backup succeeded")]), run.output
     assert TOKEN not in run.output + (swarm.world.folder / "results").read_text()
+
+
+def test_a_failure_goes_only_to_the_failure_url(swarm: Site, monitor: FakeMonitor) -> None:
+    paths = [f"/ping/{TOKEN}?state=complete", f"/ping/{TOKEN}?state=fail"]
+    swarm.variables["swarm_heartbeat_url"] = monitor.base + paths[0]
+    set_in_inventory(swarm, "m2", monitor.base + paths[1], "swarm_heartbeat_failure_url")
+    runs = [swarm.play("backup", HOT), swarm.play("backup", **REFUSED)]
+    assert [target for target, dummy in monitor.requests] == paths, runs
+    assert not any(TOKEN in run.output for run in runs)
 
 
 def test_a_refusal_is_reported_with_its_reason(swarm: Site, monitor: FakeMonitor) -> None:

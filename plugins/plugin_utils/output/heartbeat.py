@@ -5,6 +5,7 @@
 
 There are two conventions. Healthchecks reads the outcome from the end of the path, and the message from the body.
 Uptime Kuma reads both from the query, and before version 2 accepts only GET.
+Any other monitor needs a failure URL, to which nothing is added.
 """
 
 from __future__ import annotations
@@ -24,7 +25,11 @@ from ansible.module_utils import urls
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.excerpt import excerpt
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import VARIABLE
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import (
+    FAILURE_VARIABLE,
+    VARIABLE,
+    MonitorUrls,
+)
 
 TIMEOUT = 10  #: seconds for one attempt
 RETRY_DELAYS = (1, 4)  #: seconds before each further attempt
@@ -44,13 +49,9 @@ class Signal(enum.Enum):
 class HeartbeatRejected(SwarmError):
     """The monitor has not recorded the heartbeat, and would not on another attempt."""
 
-    remedy = f"Set {VARIABLE} to the URL that the monitor shows"
-
 
 class MonitorUnavailable(SwarmError):
     """The monitor is temporarily unavailable, so a retry may succeed."""
-
-    remedy = f"Check {VARIABLE}, and that the controller can reach the monitor"
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
@@ -58,9 +59,10 @@ class Monitor:
     """The receiver at one URL."""
 
     url: SplitResult
+    variable: str = VARIABLE  #: the setting that has the URL
 
     @classmethod
-    def parse(cls, value: object) -> Monitor:
+    def parse(cls, value: object, variable: str = VARIABLE) -> Monitor:
         """Parse the URL of a monitor. Raises Refused."""
         text = unquoted(value)
         try:
@@ -70,8 +72,8 @@ class Monitor:
             is_valid = False
         if not is_valid or not re.fullmatch(r"[!-~]+", text):
             cause = "it is not an http or https URL in ASCII and without spaces"
-            raise Refused(f"use {VARIABLE}", cause, "Set it to the URL that the monitor shows")
-        return cls(url)
+            raise Refused(f"use {variable}", cause, "Set it to the URL that the monitor shows")
+        return cls(url, variable)
 
     def send(self, signal: Signal, message: str) -> None:
         """Send a heartbeat.
@@ -97,6 +99,8 @@ class Monitor:
     def _request(self, signal: Signal, message: str) -> tuple[str, bytes | None]:
         """The address, and the body if it is a POST."""
         url = self.url._replace(netloc=self.url.netloc.rpartition("@")[2], fragment="")
+        if self.variable == FAILURE_VARIABLE:
+            return url.geturl(), None if self._reads_query else message.encode(errors="replace")
         if self._reads_query:
             outcome = {"status": "up" if signal is Signal.SUCCESS else "down", "msg": message}
             query = {**dict(parse_qsl(url.query, keep_blank_values=True)), **outcome}
@@ -125,23 +129,37 @@ class Monitor:
             error.close()
             kind = MonitorUnavailable if error.code == 429 or error.code >= 500 else HeartbeatRejected
             status = f"{error.code} {http.client.responses.get(error.code, '')}".strip()
-            raise kind(_ATTEMPTED, f"the monitor answered HTTP {status}") from None
+            raise self._error(kind, f"the monitor answered HTTP {status}") from None
         except (OSError, ValueError, http.client.HTTPException, urls.ConnectionError) as error:
-            raise MonitorUnavailable(_ATTEMPTED, _connection_problem(error)) from None
-        _require_recorded(answer.decode(errors="replace").strip().lower())
+            raise self._error(MonitorUnavailable, _connection_problem(error)) from None
+        self._require_recorded(answer.decode(errors="replace").strip().lower())
+
+    def _require_recorded(self, answer: str) -> None:
+        """Verify that the monitor has recorded the heartbeat.
+
+        Status 200 is no proof: healthchecks.io gives it for an unknown check, and Uptime Kuma for an unknown path.
+        """
+        if answer == "ok (rate limited)":
+            raise MonitorUnavailable(_ATTEMPTED, "the monitor's rate limit is exceeded", "Send fewer heartbeats to it")
+        if answer == "ok (not found)" or re.search(r'"ok"\s*:\s*false', answer):
+            raise self._error(HeartbeatRejected, "the monitor has no active check with this URL")
+        if answer.startswith(("<!doctype html", "<html")):
+            raise self._error(HeartbeatRejected, "the answer is a web page, such as a login form")
+
+    def _error(self, kind: type[SwarmError], cause: str) -> SwarmError:
+        if kind is MonitorUnavailable:
+            return kind(_ATTEMPTED, cause, f"Check {self.variable}, and that the controller can reach the monitor")
+        return kind(_ATTEMPTED, cause, f"Set {self.variable} to the URL that the monitor shows")
 
 
-def _require_recorded(answer: str) -> None:
-    """Verify that the monitor has recorded the heartbeat.
+def monitor_for(urls: MonitorUrls, signal: Signal) -> Monitor | None:
+    """Return the receiver of a signal, if there is one. Raises Refused.
 
-    Status 200 is no proof: healthchecks.io gives it for an unknown check, and Uptime Kuma for an unknown path.
+    A monitor with a failure URL follows neither convention, and might take a log signal for a success.
     """
-    if answer == "ok (rate limited)":
-        raise MonitorUnavailable(_ATTEMPTED, "the monitor's rate limit is exceeded", "Send fewer heartbeats to it")
-    if answer == "ok (not found)" or re.search(r'"ok"\s*:\s*false', answer):
-        raise HeartbeatRejected(_ATTEMPTED, "the monitor has no active check with this URL")
-    if answer.startswith(("<!doctype html", "<html")):
-        raise HeartbeatRejected(_ATTEMPTED, "the answer is a web page, such as a login form")
+    if urls.failure and signal is not Signal.SUCCESS:
+        return Monitor.parse(urls.failure, FAILURE_VARIABLE) if signal is Signal.FAILURE else None
+    return Monitor.parse(urls.heartbeat) if urls.heartbeat else None
 
 
 def _connection_problem(error: Exception) -> str:

@@ -348,9 +348,9 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
     for unit in options.on_failure:
         if not re.fullmatch(r"[A-Za-z0-9@%:_.-]+[.][a-z]+", unit):
             yield f"{unit} is not a valid unit name, such as notify@%n.service", "Correct schedule_on_failure"
-    if any(re.search(r"swarm_heartbeat_url\W+https?:", str(argument)) for argument in options.arguments):
+    if any(re.search(r"swarm_heartbeat_(failure_)?url\W+https?:", str(argument)) for argument in options.arguments):
         yield (
-            "all users could read swarm_heartbeat_url in schedule_arguments",
+            "all users could read the heartbeat's URL in schedule_arguments",
             "Pass it in a file that others cannot read, with -e @FILE in schedule_arguments",
         )
     for word in (*_command(options, host), *_environment(options), options.directory, options.environment_file):

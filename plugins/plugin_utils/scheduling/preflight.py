@@ -109,8 +109,9 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
         findings.fingerprints = {name: _fingerprint(_value(settings, name)) for name in compared}
         findings.overridden = list(given_settings(settings, role))
         values = {name: _value(settings, name) for name in _names_read_by(role)}
-        if values.get(heartbeat_urls.VARIABLE):
-            Monitor.parse(values[heartbeat_urls.VARIABLE])
+        for name in (heartbeat_urls.VARIABLE, heartbeat_urls.FAILURE_VARIABLE):
+            if values.get(name):
+                Monitor.parse(values[name], name)
         destinations = [parse_copy_entry(copy) for copy in values.get("swarm_copies") or ()]
         if escrow := escrow_of(action, settings):
             escrow.entries()

@@ -12,8 +12,9 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output import heartbeat
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor, Signal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor, Signal, monitor_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import STATE, failure_reason
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import MonitorUrls
 from ansible_collections.quorate.swarm.tests.unit.fake_monitor import TOKEN, running_monitor
 
 UNKNOWN = TOKEN.replace("beef", "dead")
@@ -42,6 +43,22 @@ def test_the_monitor_records_the_outcome_and_the_message(monitor, path):
         Monitor.parse(f" '{monitor.base}/{path.format(TOKEN)}'\n").send(signal, message)
     logged = [("log", message)] if path.startswith("ping") else []
     assert monitor.events == [("up", message), ("down", message), *logged]
+
+
+@pytest.mark.parametrize("failure", ["/ping/{}?state=fail&a=%7e+", "/api/push/{}?status=down&msg=own&ping="])
+def test_a_failure_url_is_requested_unchanged_and_no_path_is_guessed(monitor, failure):
+    paths = [f"/ping/{TOKEN}?state=complete", failure.format(TOKEN)]
+    urls = MonitorUrls(*(monitor.base + path for path in paths))
+    for signal in (Signal.SUCCESS, Signal.FAILURE):
+        monitor_for(urls, signal).send(signal, "full")
+    assert [target for target, dummy in monitor.requests] == paths
+    assert monitor_for(urls, Signal.LOG) is None
+
+
+def test_an_error_names_the_failure_url(monitor):
+    with pytest.raises(SwarmError, match="Set swarm_heartbeat_failure_url to the URL"):
+        monitor_for(MonitorUrls("", f"{monitor.base}/ping/{UNKNOWN}"), Signal.FAILURE).send(Signal.FAILURE, "full")
+    assert monitor_for(MonitorUrls("", monitor.kuma), Signal.SUCCESS) is None
 
 
 def test_the_message_is_one_short_line_without_secrets(monitor):

@@ -103,6 +103,7 @@ def test_what_is_there_is_removed() -> None:
         ({"phase": module.trial, "directory": "infra"}, "Set schedule_directory to an absolute path"),
         ({"environment_file": "/a\nb"}, "contains a control character"),
         ({"arguments": ["-e", "swarm_heartbeat_url=https://monitor.example/x"]}, "Pass it in a file"),
+        ({"arguments": ["-e", "swarm_heartbeat_failure_url=https://monitor.example/x"]}, "Pass it in a file"),
         ({"phase": module.trial, "user": "-x"}, "-x is not a valid user name"),
         ({"timeout": -1}, "schedule_timeout is negative"),
         ({"when": {"rc": 1, "stderr": "Failed to parse it\n"}}, "Failed to parse it. Correct schedule_calendar"),

@@ -12,6 +12,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import has_data_repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Signal, monitor_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import (
@@ -33,7 +34,7 @@ _LINES = {
     Signal.SUCCESS: "Heartbeat sent: success.",
     Signal.FAILURE: "Heartbeat sent: failure.",
     Signal.LOG: "The heartbeat in the inventory was not renewed, because that would hide a missing backup. "
-    f"To monitor verifications, give this job its own {VARIABLE}.",
+    f"To monitor this job, give it its own {VARIABLE}.",
 }
 
 
@@ -66,7 +67,7 @@ class ActionModule(ActionBase):
             if reason and not succeeded.issuperset(hosts):
                 signal = Signal.FAILURE
                 message = f"{operation} failed: {reason}"
-            elif operation == "verify_backup" and found.are_shared:
+            elif found.are_shared and not _is_main_backup(operation, settings, hosts):
                 signal = Signal.LOG
             try:
                 if monitor := monitor_for(urls, signal):
@@ -78,3 +79,10 @@ class ActionModule(ActionBase):
         for line in () if warnings else sorted(lines):
             print_line(self._display, f"  {line}")
         return {**result, "warnings": warnings}
+
+
+def _is_main_backup(operation: str, settings: Settings, hosts: t.Iterable[str]) -> bool:
+    """Whether the operation is the one that protects these hosts: backup_data if they have a data repository."""
+    if operation == "backup":
+        return not any(has_data_repository(settings.for_host(host)) for host in hosts)
+    return operation == "backup_data"

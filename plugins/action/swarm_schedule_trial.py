@@ -14,6 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import has_data_repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
@@ -21,7 +22,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.invocatio
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import (
     foresee_data_repository,
     given_settings,
-    has_data_repository,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import (
     BACKUP,

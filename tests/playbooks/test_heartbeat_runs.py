@@ -70,6 +70,14 @@ def test_a_failure_goes_only_to_the_failure_url(swarm: Site, monitor: FakeMonito
     assert not any(TOKEN in run.output for run in runs)
 
 
+def test_a_backup_of_the_state_does_not_renew_the_heartbeat_of_the_data(swarm: Site, monitor: FakeMonitor) -> None:
+    set_in_inventory(swarm, "m2", monitor.healthchecks)
+    swarm.variables["swarm_data_repository"] = "/srv/data"
+    assert "was not renewed" in swarm.play("backup", HOT).output
+    swarm.play("backup", HOT, swarm_heartbeat_url=monitor.kuma)
+    assert monitor.states == ["log", "up"]
+
+
 def test_a_refusal_is_reported_with_its_reason(swarm: Site, monitor: FakeMonitor) -> None:
     run = swarm.play("backup", swarm_heartbeat_url=monitor.kuma, **REFUSED)
     assert (run.status, monitor.states) == (2, ["down"]), run.output

@@ -40,7 +40,7 @@ def monitors(site: Site) -> Iterator[Monitors]:
 def test_a_vanished_swarm_fails_the_run_and_only_its_monitor(site: Site, monitors: Monitors, playbook: str) -> None:
     options = swarm_with_data(site)
     site.world.lose("b1")
-    run = site.play(playbook, HOT, **options)
+    run = site.play(playbook, HOT, **(options if playbook == "backup_data" else {}))
     assert (run.status, monitors[RED].states, monitors[BLUE].states) == (2, ["up"], ["down"]), run.output
     assert "b1" in monitors[BLUE].events[0][1]
 

@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.director
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     COPIES,
     copies_of,
+    has_data_repository,
     main_repository,
     repository_in_use,
 )
@@ -127,13 +128,6 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
     except SwarmError as error:
         findings.problem = findings.problem or str(error)
     return findings
-
-
-def has_data_repository(settings: Settings) -> bool:
-    try:
-        return bool(settings.get(MAIN))
-    except AnsibleError:  # it is in a vault, which a playbook that does not use it need not open
-        return True
 
 
 def foresee_data_repository(settings: Settings, arguments: t.Sequence[str]) -> bool:

@@ -75,6 +75,14 @@ def _identities(repository: Repository) -> set[str]:
     return {place, repository.name} - {""}
 
 
+def has_data_repository(settings: Settings) -> bool:
+    """Whether swarm_data_repository is set."""
+    try:
+        return bool(settings.get(MAIN))
+    except AnsibleError:  # it is in a vault, which a playbook that does not use it need not open
+        return True
+
+
 def main_repository(settings: Settings) -> Repository:
     """The repository that backups write to. Raises Refused."""
     if not settings.get(MAIN) and is_execution_environment(settings.variables):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 
 import pytest
@@ -36,6 +37,16 @@ def test_each_copy_of_archives_is_listed_once_or_named(site: Site, down: list[st
         assert f"{place}, newest first" in run.output
     assert "NOT READ: /srv/lost on m1" in run.output
     assert "unmounted on the controller: the directory does not exist" in run.output
+
+
+def test_an_incomplete_list_passes_only_with_the_printed_option(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    archive = site.add_archive("m1")
+    site.world.hosts["m3"]["unreachable"] = "it is off"
+    run = site.play("list_backups")
+    option = re.search(r"accept this list: add -e (\w+=\w+)", run.output)
+    assert run.status == 2 and archive.name in run.output and option, run.output
+    assert site.play("list_backups", option[1]).status == 0
 
 
 def test_each_swarm_may_have_its_own_places(site: Site) -> None:

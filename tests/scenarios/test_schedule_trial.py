@@ -134,6 +134,17 @@ def test_cron_runs_a_job_that_has_passed_with_the_path_of_the_crontab(host: Host
     wait_until(lambda: heartbeats(host, "monitor") == ["up", "up"], timeout=180, what="the heartbeat of the cron job")
 
 
+def test_a_job_of_a_project_with_the_inventory_in_a_subdirectory_gets_its_configuration_and_files(host: Host) -> None:
+    as_ops(host, "mkdir project; cp -r /etc/quorate project/inventory; echo 'swarm_copies: ~/own' > project/own.yml")
+    as_ops(host, f"printf '[defaults]\\nvault_password_file = {VAULT[1]}\\n' > project/ansible.cfg")
+    options = {"schedule_name": "project", "schedule_inventory": "/home/ops/project/inventory/inventory.yml"}
+    schedule = command(**options, schedule_arguments=["-e", "@own.yml", "-e", "swarm_heartbeat_url="])
+    as_ops(host, f"cd project; {schedule}")
+    host.run("systemctl start project")
+    assert list(host.disk.glob("home/ops/own/*.tar.gz"))
+    as_ops(host, command(**options, schedule_state="absent"))
+
+
 def test_a_data_repository_that_only_the_scheduled_inventory_has_replaces_the_timer_of_backup(host: Host) -> None:
     """A lab host lacks rclone, which the trial only looks for."""
     as_ops(host, command())

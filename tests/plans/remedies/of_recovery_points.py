@@ -368,3 +368,10 @@ corrected(
     "verify_backup",
     verify_backup_read_parts=999,
 )
+
+
+tested_by(
+    "tests/playbooks/test_backup_lists.py::test_an_incomplete_list_passes_only_with_the_printed_option",
+    "plugin_utils/plans/list_backups.py",
+    "If those places are lost",
+)

@@ -91,7 +91,7 @@ class ActionModule(ActionBase):
             check_extra_vars(settings)
         except AnsibleTemplatePluginError as error:
             return self._print(Digest(), {**result, "failed": True, "msg": str(error)}, task_vars)
-        commands = PrintedCommands(self, task_vars)
+        commands = PrintedCommands(self, task_vars, lambda: settings.get("swarm_data_use_copy"))
         names = Digest()
         attendance = Attendance.of(settings) if phase.scope is Scope.PLAY else Attendance()
         advice = ""

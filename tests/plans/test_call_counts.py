@@ -61,10 +61,10 @@ EXPECTED = {
     "restore with data": (
         "restore",
         restore_with_data,
-        105,
+        111,
         {
             "archive_copy": 1,
-            "archive_fetch": 1,
+            "archive_fetch": 5,
             "backup_info": 1,
             "data_restore": 4,
             "gossip": 1,

@@ -25,6 +25,12 @@ def site(tmp_path):
     return Site(tmp_path, None)
 
 
+@pytest.fixture(autouse=True)
+def archives_follow_the_clock(monkeypatch):
+    gmtime = time.gmtime
+    monkeypatch.setattr(time, "gmtime", lambda seconds=None: gmtime(time.time() if seconds is None else seconds))
+
+
 @pytest.fixture
 def options(site):
     return swarm_with_data(site)
@@ -76,13 +82,21 @@ def test_the_command_restores_what_the_newest_point_lacks_from_an_older_one(site
     assert data_of(site) == {**DATA, "m1": {"queue-1": "newer"}}
 
 
-@pytest.mark.parametrize(("days_ago", "is_named"), [(0.5, False), (5, True)])
-def test_a_much_newer_archive_is_named_but_not_chosen(site, options, days_ago, is_named):
-    point = back_up(site, options, days_ago=days_ago)
+def test_a_newer_archive_is_named_by_the_plan_and_by_the_end_of_the_run(site, options):
+    point = back_up(site, options, days_ago=0.01)
     archive = site.add_archive("m2")
+    named = f"the archive {archive.name} in /var/backups/quorate-swarm on m2 is 14 minutes newer"
     plan = plan_after_loss(site, options)
-    assert (f"the archive {archive.name} in /var/backups/quorate-swarm on m2 is 5 days newer" in plan) == is_named
-    assert f"swarm_recovery_point={point}" in plan
+    assert named in plan and f"swarm_recovery_point={point}" in plan
+    run = Run(site.world, "restore", {**options, "swarm_recovery_point": point, "restore_confirmed": True})
+    assert not run.failures and "\n".join(run.output).count(named) == 2
+
+
+def test_the_archive_of_the_point_and_older_ones_are_not_named(site, options):
+    with mock.patch("time.time", return_value=time.time() - DAY):
+        site.add_archive("m2")
+    Run(site.world, "backup_data", options)
+    assert "newer than the recovery point" not in plan_after_loss(site, options)
 
 
 def test_a_secondary_repository_stands_in_for_the_main_one(site, options):
@@ -95,3 +109,16 @@ def test_a_secondary_repository_stands_in_for_the_main_one(site, options):
     assert re.search("WARNING: .*/repository could not be read", plan)
     assert confirm(site, options, plan)["swarm_data_use_copy"] == "offsite"
     assert data_of(site) == DATA
+
+
+def test_the_printed_commands_read_the_secondary_repository_too(site, options):
+    second = {"name": "offsite", "repository": f"local:{site.controller}/offsite", "password": "x", "initialize": True}
+    options["swarm_data_copies"] = [{**second, "node_repository": second["repository"]}]
+    back_up(site, options, days_ago=1)
+    shutil.rmtree(site.controller / "repository")
+    for name in ("m1", "m2", "m3"):
+        site.world.lose(name)
+    site.world.hosts["w1"]["survivors"] = ["db"]
+    request = {"swarm_recovery_point": "latest", "swarm_data_use_copy": "offsite", "restore_confirmed": True}
+    run = Run(site.world, "restore", {**options, **request})
+    assert "quorate.swarm.restore_data -e swarm_data_use_copy=offsite -e restore_data=volume/db" in "".join(run.output)

@@ -234,6 +234,14 @@ class DockerCommand:
         """Remove an image. Raises CopyFailed if it does not exist, or a container uses it."""
         self._call("image", "rm", "--no-prune", "--", name, attempted=f"remove image {name}")
 
+    def discard_image(self, image_id: str) -> None:
+        """Remove an image with all its tags, even if stopped containers have it. Raises CopyFailed."""
+        self._call("image", "rm", "--force", "--no-prune", "--", image_id, attempted=f"remove image {image_id}")
+
+    def remove_container(self, container_id: str) -> None:
+        """Remove a stopped container, but not its volumes. Raises CopyFailed."""
+        self._call("rm", "--", container_id, attempted=f"remove container {container_id}")
+
     def image_id(self, name: str) -> str:
         """The ID of a local image; empty if no image has that name."""
         try:

@@ -57,7 +57,8 @@ class ModuleAction(ActionBase):
         result = with_archive_sources(result, self._task, task_vars)
         if result.get("failed") and result.get("msg"):
             message = self._with_variable_names(result["msg"], task_vars)
-            result["msg"] = PrintedCommands(self, task_vars).complete(message)
+            commands = PrintedCommands(self, task_vars, lambda: Settings.of(self, task_vars).get("swarm_data_use_copy"))
+            result["msg"] = commands.complete(message)
         return t.cast(Json, merge_hash(common, result))
 
     @property

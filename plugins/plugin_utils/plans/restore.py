@@ -100,7 +100,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.mod
     RestoreSource,
     RestoreStats,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.source import choose_backup, exact_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.source import (
+    archive_listings,
+    choose_backup,
+    exact_options,
+    newer_archive_warning,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import (
     Baseline,
     object_names,
@@ -159,6 +164,8 @@ def source(play: Play) -> RestoreSource:
     """Decide which backup is read."""
     if play.shared.swarm_archive or play.shared.swarm_recovery_point:
         chosen = RestoreSource(swarms=_lost_swarms(play), has_point=bool(play.shared.swarm_recovery_point))
+        if chosen.has_point:
+            chosen.listings = archive_listings(play, play.required("search", BackupSearch))
     else:
         chosen = choose_backup(play, play.required("search", BackupSearch))
     if play.settings and (copy := chosen.options.get("swarm_data_use_copy")):
@@ -431,6 +438,10 @@ def plan(play: Play) -> RestorePlan:
     )
     if searched := play.outcome("source", RestoreSource).value:
         restore.lines[:0] = searched.notes
+        if chosen and (comparison.verify or comparison.is_restored):
+            origin = play.infos[restoration.host].state_directory.origin if comparison.is_restored else None
+            restore.newer_archive = newer_archive_warning(searched.listings, chosen.point, origin, play.now)
+            restore.lines += [warning(restore.newer_archive)] if restore.newer_archive else []
     return restore
 
 
@@ -470,6 +481,8 @@ def _add_data(restore: RestorePlan, play: Play, data: DataPlan, late: LateData) 
             restore.lines.append("Services that ran in the archive and have exited since may be restarted")
         when = "too, and each service will start when its data is there" if late.steps else "first"
         restore.intent = f"{restore.intent} The data of the recovery point will be restored {when}.".strip()
+    if data.hosts and not restore.restore and not play.check:
+        restore.late.resume(restore.through)
 
 
 @PLANNER.phase(required=["__restore_compare", "__swarm_data_restored"])
@@ -480,15 +493,16 @@ def data_restored(play: Play) -> DataRestored:
 
 @PLANNER.phase(
     required=["__swarm_data_arrived", "__swarm_late_info", "__swarm_unparked"],
-    optional=["__restore_point", "__restore_compare", "__restore_plan"],
+    optional=["__restore_point", "__restore_compare", "__restore_plan", "__swarm_data_outcome"],
     ignored=["__restore_settings"],
 )
 def data_deployed(play: Play) -> DeploymentsPlan:
     """Decide which services are stopped, because they were deployed before their deferred data had arrived."""
     restore = play.required("plan", RestorePlan)
     hosts = play.required("compare", ArchiveComparison).data.hosts
-    point = play.required("point", ChosenPoint).point
-    return plan_deployments(play, restore.cluster_id, point, hosts, restore.late.postponed)
+    chosen = play.required("point", ChosenPoint)
+    early = play.outcome("data_outcome", DataRestored).value or DataRestored()
+    return plan_deployments(play, restore.cluster_id, chosen, hosts, restore.late.postponed, early.held_back)
 
 
 @PLANNER.phase(
@@ -628,6 +642,7 @@ def report(play: Play) -> RestoreReport:
         restored = (play.outcome(name, DataRestored).value for name in ("data_outcome", "late_outcome"))
         report_older_data(summary, {name: text for part in restored if part for name, text in part.older.items()})
         data.report_kept(summary)
+        summary.closing_warnings += [warning(restore.newer_archive)] if restore.newer_archive else []
     return summary
 
 

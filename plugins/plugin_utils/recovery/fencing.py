@@ -15,6 +15,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import DEAD_MAN
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import SWITCH
+from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import is_ip_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
@@ -23,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.repetition import repetition
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.engine_starts import has_damaged_store
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import ad_hoc_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.name_resolution import addresses_of
 
 _IF_LOST = "if it is permanently powered off or wiped, name"
 
@@ -109,6 +111,14 @@ def aliases_of(host: str, info: HostInfo, nodes: t.Iterable[KnownNode]) -> set[s
     return aliases.union(*matching) - {""}
 
 
+def _found_by_dns(info: HostInfo, nodes: t.Sequence[KnownNode]) -> list[set[str]]:
+    """Return the aliases of the nodes at the addresses of a host that the inventory knows only by name."""
+    if not nodes or any(map(is_ip_address, info.aliases)):
+        return []
+    addresses = set().union(*map(addresses_of, info.aliases))
+    return [node.aliases for node in nodes if node.address in addresses]
+
+
 def fence_plan(
     infos: HostInfos,
     *,
@@ -134,6 +144,11 @@ def fence_plan(
     fence = Fence()
     unverified = []
     aliases = {host: aliases_of(host, info, managers) for host, info in infos.items() if host != target}
+    matched = {node_id}.union(*aliases.values())
+    unmatched = [manager for manager in managers if manager.id not in matched]
+    for host in aliases:
+        if infos[host].state == "unreachable":
+            aliases[host].update(*_found_by_dns(infos[host], unmatched))
     for host in sorted(aliases):
         info = infos[host]
         if info.raw == LEFT_OUT and all(aliases[host].isdisjoint(manager.aliases) for manager in managers):

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
     is_execution_environment,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _PLAYBOOK_MARK = "ansible-playbook quorate.swarm."
 #: The keys of a result that have text for the operator. Others may have the user's own commands.
@@ -61,12 +62,21 @@ _CONSENT = re.compile(
 )
 #: The playbooks whose own variables are lasting settings of a site.
 _ROUTINE = frozenset({"backup", "backup_data", "health", "prepare", "verify_backup"})
+#: The playbooks that take data out of a repository.
+_READERS = frozenset({"replay", "restore", "restore_data", "restore_files"})
 
 
 class PrintedCommands:
-    """Completes the commands in the messages of one task."""
+    """Completes the commands in the messages of one task.
 
-    def __init__(self, plugin: t.Any, variables: t.Mapping[str, t.Any]) -> None:
+    Args:
+        used_copy: Returns swarm_data_use_copy. A run that reads a secondary repository may have lost the main one.
+    """
+
+    def __init__(
+        self, plugin: t.Any, variables: t.Mapping[str, t.Any], used_copy: t.Callable[[], object] = lambda: ""
+    ) -> None:
+        self._used_copy = used_copy
         self._plugin = plugin
         self._variables = variables
         #: Whether the files on the command line belong to a job, and are deleted with it.
@@ -108,7 +118,10 @@ class PrintedCommands:
         limit = context.CLIARGS.get("subset")
         playbook = re.split(r"\W", after_mark, maxsplit=1)[0]
         options = [*self.access_options(), *self._extra_variables(playbook), *(["--limit", limit] if limit else [])]
-        return f"{shlex.join(['ansible-playbook', *options])} quorate.swarm.{after_mark}"
+        command = f"{shlex.join(['ansible-playbook', *options])} quorate.swarm.{playbook}"
+        if playbook in _READERS and (copy := self._used_copy()):
+            command += f" {as_options({'swarm_data_use_copy': copy})}"
+        return command + after_mark.removeprefix(playbook)
 
     @functools.cached_property
     def _files(self) -> dict[str, t.Mapping[str, t.Any]]:

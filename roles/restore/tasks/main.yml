@@ -43,9 +43,7 @@
 
 - name: Look for the newest backup
   ansible.builtin.include_tasks: search.yml
-  when:
-    - __restore_search is not skipped
-    - lookup('quorate.swarm.setting', 'swarm_recovery_point') == ''
+  when: __restore_search is not skipped
 
 - name: Choose the backup
   quorate.swarm.swarm_plan:

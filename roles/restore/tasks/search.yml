@@ -1,5 +1,5 @@
 ---
-# Lists every place that may have a backup, for a run that names none.
+# Lists every place that may have a backup, for a run that names none. A named recovery point may have a newer archive.
 - name: List the archives of each manager
   quorate.swarm.swarm_archive_fetch:
     directory: "{{ lookup('quorate.swarm.setting', 'swarm_backup_directory') }}"
@@ -24,3 +24,4 @@
     inspect: 0
   register: __restore_points
   run_once: true
+  when: lookup('quorate.swarm.setting', 'swarm_recovery_point') == ''

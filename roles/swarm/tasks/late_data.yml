@@ -1,5 +1,5 @@
 ---
-# Part of bring_nodes_back.yml in a restore. __swarm_late_data has the calls of each host.
+# Part of bring_nodes_back.yml in a restore. __swarm_late_data has the calls of each host. A rerun may have none.
 # Hosts go through a loop independently, so no service waits for a download on another host.
 - name: Release the services whose data is there
   ansible.builtin.include_tasks: unpark.yml
@@ -62,17 +62,17 @@
     - inventory_hostname in __swarm_late_plan.steps
     - __swarm_late_stopped is success and __swarm_late_stopped is reachable
 
-- name: Start them on the nodes with their data
+- name: Start the stopped services on the nodes with their data
   quorate.swarm.swarm_data_services:
     state: started
-    services: "{{ __swarm_late_plan.services }}"
+    services: "{{ __swarm_late_plan.starts }}"
     recovery_point: "{{ __swarm_late_plan.point }}"
   delegate_to: "{{ __swarm_managers.through.host }}"
   register: __swarm_late_started
   run_once: true
   ignore_errors: true # noqa ignore-errors -- likewise
   when:
-    - __swarm_late_plan.services | length > 0
+    - __swarm_late_plan.starts | length > 0
     - __swarm_late_stopped is success and __swarm_late_stopped is reachable
     - >-
       __swarm_late_plan.steps | map('extract', hostvars, '__swarm_late_moved')

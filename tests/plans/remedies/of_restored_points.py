@@ -31,7 +31,7 @@ from ansible_collections.quorate.swarm.tests.unit.data_swarms import (
     swarm_of,
     use,
 )
-from remedies.listing import no_remedy, remedy
+from remedies.listing import no_remedy, remedy, tested_by
 from remedies.of_restore_data import back_up, crash_queue_on_corrupt_data, queue_content
 from remedies.restore_planner import typed
 from remedies.user import Attempt
@@ -119,6 +119,13 @@ def a_new_host_has_other_content(user, words):
         assert "without restore_confirmed" in failed.after(words) and data_of(user)["w1"]["db"] == "fresh"
         assert not user.add_options(dataclasses.replace(failed, options=LATEST), failed.after(words)).failed
     assert data_of(user) == DATA
+
+
+tested_by(
+    "tests/scenarios/test_newer_than_point.py::test_the_printed_command_brings_the_later_objects_back",
+    "plugin_utils/recovery/restore/source.py",
+    "newer than the recovery point",
+)
 
 
 @remedy(LOST_SWARM, "swarm_archive is set too")

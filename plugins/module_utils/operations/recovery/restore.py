@@ -42,6 +42,7 @@ class InitialState:
         has_state: Whether its state directory holds anything.
         cluster_id: The swarm of that state, by the node certificate on disk; None when it has none that can be read.
         is_archived: Whether that state has the entries of the archive, and no engine has added any: a restore was interrupted.
+        restored: When a restore has made that state from this very archive; empty if none has.
     """
 
     found: Survey
@@ -49,6 +50,7 @@ class InitialState:
     has_state: bool
     cluster_id: str | None
     is_archived: bool
+    restored: str = ""
 
 
 def host_obstacles(
@@ -76,7 +78,11 @@ def host_obstacles(
     if allowed["replace_state"] or (host.is_archived and state != "manager"):
         return
     remedy = "Set replace_state to move that state aside"
-    if state not in ("inactive", "daemon_down"):
+    if state == "manager" and host.restored:
+        cause = f"another run has restored this archive here at {host.restored}, and may still be working"
+        remedy = "Wait until it has ended. To complete it, run the playbook restore again with the same options"
+        yield Refused(_ATTEMPTED, cause, remedy, state=state)
+    elif state not in ("inactive", "daemon_down"):
         cluster = f", cluster {host.found.local.cluster_id}" if host.found.local and host.found.local.cluster_id else ""
         cause = f"its engine is in a swarm already (state {state}{cluster})"
         yield Refused(_ATTEMPTED, cause, f"{remedy}, or leave the swarm first", state=state)
@@ -187,10 +193,17 @@ class Restore(ForceNewCluster):
             has_state=self.state.exists,
             cluster_id=state_facts.read_cluster_id(self.state.path),
             is_archived=likeness is not StoreRelation.DIFFERENT,
+            restored=self._restored_at(manifest),
         )
         obstacles.add(
             *host_obstacles(before, cluster_id=facts.cluster_id, engine_version=engine_version, allowed=self.params)
         )
+
+    def _restored_at(self, manifest: t.Mapping[str, t.Any]) -> str:
+        """When this host's state was restored from the same archive and point in time; empty if it was not."""
+        origin = origin_record.read(self.state.path, self.facts.node_id)
+        is_same = origin and (origin.created, origin.at) == (manifest.get("created"), self.params["at"] or "")
+        return origin.restored if origin and is_same else ""
 
     def _archived_swarm(self, manifest: t.Mapping[str, t.Any]) -> ArchivedSwarm:
         """Name the archived managers, and probe the others."""

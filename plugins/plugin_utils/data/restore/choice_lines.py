@@ -245,10 +245,8 @@ def _command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.
 
 
 def _restore_command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.Sequence[Copy]) -> str:
-    """Return the command that reads the same repository and swarm as this run, and takes data from other points."""
+    """Return the command that reads the same swarm as this run, and takes data from other points."""
     variables: dict[str, object] = {_POINTS: points}
-    if play.shared.swarm_data_use_copy:
-        variables["swarm_data_use_copy"] = play.shared.swarm_data_use_copy
     if any(copy.is_network for copy in restored):
         variables["restore_data_network"] = "true"
     cluster_ids = {info.cluster_id for info in play.infos.values()} if play.has_result("info") else set()

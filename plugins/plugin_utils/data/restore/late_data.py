@@ -132,6 +132,10 @@ class LateData:
             late.lines.append(_DEPLOYMENTS)
         return late
 
+    def resume(self, manager: str) -> None:
+        """Let the run look for services that an interrupted one has stopped, even if no data is left to download."""
+        self.steps.setdefault(manager, [])
+
     def _add(self, host: str, manager: str, steps: HostSteps, batch: list[SnapshotStep]) -> None:
         sources = {data.source for snapshot in batch for data in snapshot.data}
         paths = [path for path in steps.required_paths if path in sources]

@@ -4,7 +4,8 @@
 """Bring the services that were deployed before their late data had arrived back to that data. Pure.
 
 A deployment ends the parking of a service. Its task may then have started on a bind mount, on a recreated volume, or on
-another node. Such a service is stopped and started as restore_data does it.
+another node. Such a service is stopped and started as restore_data does it. A rerun also starts the services
+that an interrupted run has stopped for that.
 """
 
 from __future__ import annotations
@@ -25,7 +26,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import PARKED
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import overrides_of
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import restored_point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import recorded_choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import LiveRestore, ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import (
     HostReports,
@@ -34,6 +37,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restori
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.undoing import CANCEL
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.unfinished_restore import recorded_homes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -47,17 +52,18 @@ class DeploymentsPlan(Plan):
     steps: dict[str, list[SnapshotStep]] = dataclasses.field(default_factory=dict)
     point: str = ""
     services: list[ServiceStep] = dataclasses.field(default_factory=list)
+    starts: list[ServiceStep] = dataclasses.field(default_factory=list)  #: these, and those that an earlier run stopped
     strays: list[str] = dataclasses.field(default_factory=list)  #: lines on the tasks that ran on other nodes
     problems: list[str] = dataclasses.field(default_factory=list)
 
     def add_outcome(self, reports: HostReports, play: Play, hosts: t.Mapping[str, HostSteps]) -> None:
         """Add what has become of the data and the services."""
         reports.problems += self.problems
-        if not self.services:
+        if not self.starts:
             return
         reports.lines += self.strays
         stopped = play.outcome("late_stopped", DataServicesResult)
-        if stopped.value is None:
+        if self.services and stopped.value is None:
             reports.problems.append(f"{stopped.cause or 'The manager did not answer'}.")
             return
         for host in self.steps:
@@ -98,18 +104,33 @@ class _PlacedCopy:
 
 
 def plan_deployments(
-    play: Play, cluster_id: str, point: Point, hosts: t.Mapping[str, HostSteps], late: t.Mapping[str, t.Container[str]]
+    play: Play,
+    cluster_id: str,
+    chosen: ChosenPoint,
+    hosts: t.Mapping[str, HostSteps],
+    late: t.Mapping[str, t.Container[str]],
+    held_back: t.Container[str] = (),
 ) -> DeploymentsPlan:
-    """Decide which services are stopped for their data. `late` has the IDs of the deferred snapshots by host."""
+    """Decide which services are stopped for their data, and which are started on it.
+
+    Args:
+        late: The IDs of the deferred snapshots by host.
+        held_back: `service/NAME` of those that lack data which was not deferred.
+    """
     found = [
         swarm for swarm in swarms_of(play.host_infos("late_info")) if swarm.cluster_id == cluster_id and swarm.host
     ]
     if not found:
-        return DeploymentsPlan(problems=["No manager has answered after the large data was restored."])
+        return DeploymentsPlan(problems=["No manager has answered after the data was restored."])
+    placed = list(_placed(play, chosen.point, hosts, late))
     try:
-        return _Deployments(play, SwarmData(play, found[0]), point, list(_placed(play, point, hosts, late))).plan()
+        deployments = _Deployments(play, SwarmData(play, found[0]), chosen.point, placed)
+        planned = deployments.plan()
+        left_stopped = deployments.left_stopped({listed.id for listed in chosen.points}, held_back)
     except Refused as error:
         return DeploymentsPlan(problems=[str(error)])
+    planned.starts = list({step.id: step for step in (*left_stopped, *planned.services)}.values())
+    return planned
 
 
 def _placed(
@@ -167,6 +188,20 @@ class _Deployments:
                 for task, node in self._strayed_tasks(placed)
             ]
         return planned
+
+    def left_stopped(self, point_ids: t.Container[str], held_back: t.Container[str]) -> list[ServiceStep]:
+        """The services that an earlier run has stopped for one of these points, and whose data is all in place.
+
+        Those of restore_data, whose label has its choice of copies, are left to it: their data may be half replaced.
+        """
+        waiting = {name for placed in self._placed if placed.is_missing or placed.is_in_use for name in placed.users}
+        steps = []
+        for name, service in self._swarm.services.items():
+            is_own = restored_point(service.spec) in point_ids and not recorded_choice(service.spec)
+            if is_own and name not in waiting and f"service/{name}" not in held_back:
+                nodes = [node_id for dummy, node_id in recorded_homes(service)]
+                steps.append(ServiceStep(service.facts.id, nodes))
+        return steps
 
     def _has_deployed_user(self, placed: _PlacedCopy) -> bool:
         """Whether a task runs elsewhere, or could start there because its service is no longer parked."""

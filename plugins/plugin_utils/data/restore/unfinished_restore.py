@@ -41,7 +41,7 @@ def stopped_services(swarm: SwarmData) -> list[Service]:
     return [service for service in swarm.services.values() if restored_point(service.spec) not in others]
 
 
-def _homes(service: Service) -> list[tuple[int, str]]:
+def recorded_homes(service: Service) -> list[tuple[int, str]]:
     """The slots of a stopped service, each with the ID of the node on which the restore would start it."""
     return sorted(recorded_slots(dict(service.spec)).items()) or [(0, key) for key in excluded_nodes(service.spec)]
 
@@ -52,7 +52,7 @@ def places_to_search(swarm: SwarmData, paths: t.Iterable[str]) -> dict[str, list
     for node_id in swarm.facts:
         places: dict[LocalData, Json] = {LocalData("bind mount", path): {} for path in paths}
         for service in swarm.services.values():
-            slots: list[int | None] = [slot for slot, key in _homes(service) if key == node_id]
+            slots: list[int | None] = [slot for slot, key in recorded_homes(service) if key == node_id]
             for slot in slots or [None]:
                 for mount in service.mounts:
                     places[service.data_of(mount, swarm.nodes[node_id], slot)] = driver_of(mount)[1]
@@ -102,7 +102,7 @@ class UnfinishedRestores:
         for service in stopped_services(swarm):
             restore = self._restores[restored_point(service.spec)]
             restore.services.append(service)
-            for slot, key in _homes(service):
+            for slot, key in recorded_homes(service):
                 own = (data for data in self._staged.get(key, ()) if self._uses(service, slot, swarm.nodes[key], data))
                 restore.staged.update((key, data) for data in own)
 
@@ -184,7 +184,7 @@ class UnfinishedRestores:
         """How each stopped service starts again, with the line for the plan. Raises Refused."""
         for restore in self._restores.values():
             for service in restore.services:
-                for dummy, key in _homes(service):
+                for dummy, key in recorded_homes(service):
                     if key not in self._staged:
                         name = self._swarm.workloads.hostname(key)
                         cause = f"the data of service {service.name} on {name} cannot be inspected"
@@ -196,7 +196,7 @@ class UnfinishedRestores:
                 yield self._restart(service, restore)
 
     def _restart(self, service: Service, restore: _UnfinishedRestore) -> tuple[Service, ServiceStep, str]:
-        homes = _homes(service)
+        homes = recorded_homes(service)
         notes = {} if restore.is_in_place else recorded_notes(service.spec)
         former = notes.get("former_nodes", [])
         constraints = notes.get("former_constraints")

@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_settings import NodeSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.archive_search import ArchiveSource
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.archive_search import ArchiveSource, PlaceListing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_data import LateData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import (
     DataPlan,
@@ -41,7 +41,7 @@ class Restoration:
 
 @dataclasses.dataclass(kw_only=True)
 class BackupSearch(Plan):
-    """Where a restore that names no backup looks for one."""
+    """Where a restore that names no archive looks for backups."""
 
     wanted: ArchiveSource
     managers: list[str]  #: those whose backup directories are listed
@@ -55,6 +55,7 @@ class RestoreSource(Plan):
     swarms: list[str]  #: the cluster IDs that it may have; empty for any
     has_point: bool = False  #: whether it is a recovery point
     reader: str = ""  #: the host that fetches the archive to the controller, if only its manifest tells restore_host
+    listings: list[PlaceListing] = dataclasses.field(default_factory=list)  #: for a point, the archives beside it
     was_searched: bool = False  #: whether the run has chosen it. Only then are the following set
     archive: ArchiveSource | None = None
     options: dict[str, str] = dataclasses.field(default_factory=dict)  #: the variables that lead to the point
@@ -114,6 +115,7 @@ class RestorePlan(Plan):
     #: Fingerprints of unlock keys that an earlier run may have restored in place of the manifest's.
     other_keys: list[str] = dataclasses.field(default_factory=list)
     trust: list[str] = dataclasses.field(default_factory=list)  #: warnings of revoked credentials, for the report
+    newer_archive: str = ""  #: the warning of an archive that is newer than the recovery point, for the report
 
 
 @dataclasses.dataclass(frozen=True)

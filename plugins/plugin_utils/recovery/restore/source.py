@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the backup for a restore that names none. Pure."""
+"""Choose the backup for a restore that names none, and find archives that are newer than a recovery point. Pure."""
 
 from __future__ import annotations
 
@@ -10,17 +10,18 @@ import os
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import only_swarm
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import time_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_text, is_past, moment
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing, FetchedArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import archive_search
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.archive_search import (
     ArchiveSource,
-    FoundArchive,
     PlaceListing,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
     Overviews,
@@ -31,9 +32,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import BackupSearch, RestoreSource
 
-#: Seconds. Nightly backups of both kinds are closer to each other.
-_MUCH_NEWER = 24 * 3600
-
 
 @dataclasses.dataclass(frozen=True)
 class _FoundPoint:
@@ -43,7 +41,7 @@ class _FoundPoint:
 
 def choose_backup(play: Play, search: BackupSearch) -> RestoreSource:
     """Choose the swarm's newest recovery point, or else its newest archive. Raises Refused if there is none."""
-    listings = [*archive_search.listings_of(play.outcome("listed", ArchiveListing)), *_of_managers(play, search)]
+    listings = archive_listings(play, search)
     repositories = play.required("points", Overviews).repositories
     unread = archive_search.unread_places(listings)
     for repository in repositories:
@@ -65,13 +63,19 @@ def choose_backup(play: Play, search: BackupSearch) -> RestoreSource:
     source = RestoreSource(swarms=search.wanted.cluster_ids, was_searched=True, notes=list(map(warning, unread)))
     archive = archives.get(cluster_id)
     if cluster_id in points:
-        _add_point(source, points[cluster_id], archive, play.now)
+        _add_point(source, points[cluster_id])
+        source.listings = listings
         if len(newest) > 1:
             source.options["swarm_archive_cluster_id"] = cluster_id
     elif archive:
         source.archive = archive.listing.source
         source.notes.insert(0, f"The newest backup is an archive in {archive.listing.label}. It has no volumes")
     return source
+
+
+def archive_listings(play: Play, search: BackupSearch) -> list[PlaceListing]:
+    """Return the archives of the destinations and of the managers."""
+    return [*archive_search.listings_of(play.outcome("listed", ArchiveListing)), *_of_managers(play, search)]
 
 
 def _of_managers(play: Play, search: BackupSearch) -> t.Iterator[PlaceListing]:
@@ -91,21 +95,41 @@ def _newest_points(repositories: t.Iterable[RepositoryOverview], now: float) -> 
     return newest
 
 
-def _add_point(source: RestoreSource, found: _FoundPoint, archive: FoundArchive | None, now: float) -> None:
+def _add_point(source: RestoreSource, found: _FoundPoint) -> None:
     source.has_point = True
     source.notes.insert(0, f"The newest recovery point is in {found.repository.name}")
     if found.repository.use_copy:
         source.options["swarm_data_use_copy"] = found.repository.use_copy
-    if archive is None or not is_past(archive.created, now):
-        return
-    lead = moment(archive.created) - moment(found.point.created)
-    if lead > _MUCH_NEWER:
-        source.notes.append(
-            warning(
-                f"the archive {archive} is {age_text(lead)} newer than the recovery point. It has later changes to "
-                f"services, secrets and configs, but no volumes. To plan that instead, add {archive.options()}"
-            )
-        )
+
+
+def newer_archive_warning(
+    listings: t.Iterable[PlaceListing], point: Point, origin: StateOrigin | None, now: float
+) -> str:
+    """Name the newest archive of a point's swarm, if that is newer than the point's own; else return an empty string.
+
+    Args:
+        origin: Given if an earlier run has restored the point. Archives since then are of the restored swarm.
+    """
+    until = moment(origin.restored) if origin and origin.restored else None
+    earlier = []
+    for listing in listings:
+        archives = {path: name for path, name in listing.archives.items() if _was_made_by(name, until, now)}
+        earlier.append(dataclasses.replace(listing, archives=archives))
+    archive = archive_search.newest_of_each_swarm(earlier).get(point.cluster_id)
+    own = time_of_name(point.archive.name) if point.archive else ""
+    if archive is None or archive.created <= (own or point.created):
+        return ""
+    lead = age_text(moment(archive.created) - moment(own or point.created))
+    return (
+        f"the archive {archive} is {lead} newer than the recovery point, which lacks the services, secrets, configs and "
+        "networks that were added in between. To bring them back after the restore, and list those that have changed, "
+        f"run: ansible-playbook quorate.swarm.replay {archive.options()} -e replay_start=true"
+    )
+
+
+def _was_made_by(name: str, until: float | None, now: float) -> bool:
+    created = time_of_name(name)
+    return bool(created) and is_past(created, now) and (until is None or moment(created) < until)
 
 
 def exact_options(play: Play) -> Json:

@@ -68,6 +68,14 @@ def test_the_files_of_an_awx_job_are_not_named(commands, tmp_path, monkeypatch):
     assert parsed(printed) == parsed(f"{UNLOCK} -i YOUR_INVENTORY -e swarm_managers_group=blue -l m1")
 
 
+def test_only_a_playbook_that_restores_gets_the_secondary_repository(commands):
+    commands("")
+    run = PrintedCommands(SimpleNamespace(), {}, lambda: "offsite")
+    printed = run.complete("ansible-playbook quorate.swarm.restore_data -e restore_data=db")
+    assert parsed(printed)["extra_vars"] == ["swarm_data_use_copy=offsite", "restore_data=db"]
+    assert run.complete("ansible-playbook quorate.swarm.backup_data") == "ansible-playbook quorate.swarm.backup_data"
+
+
 def test_only_the_messages_of_a_result_change(commands):
     result = commands("-i /hosts").complete_result({"found": [{"remedy": UNLOCK, "dump": UNLOCK}]})
     assert result == {"found": [{"remedy": "ansible-playbook -i /hosts quorate.swarm.unlock", "dump": UNLOCK}]}

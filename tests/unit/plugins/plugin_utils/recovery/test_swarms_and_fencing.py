@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import socket
 from pathlib import Path
 from typing import Any, Callable
 
@@ -147,6 +148,30 @@ def fence(infos: dict[str, Any], **more: Any) -> dict[str, Any]:
 
 
 HERE = {"m1": ill("inactive")}
+
+
+@pytest.fixture(autouse=True)
+def dns(monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
+    records: dict[str, str] = {}
+
+    def getaddrinfo(name: str, port: None) -> list[tuple[Any, ...]]:
+        if name not in records:
+            raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
+        return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (records[name], 0))]
+
+    monkeypatch.setattr(socket, "getaddrinfo", getaddrinfo)
+    return records
+
+
+@pytest.mark.parametrize(("address", "managers"), [("192.0.2.2", 1), ("192.0.2.99", 2), ("", 2)])
+def test_a_lost_host_covers_the_manager_to_which_its_name_resolves(
+    dns: dict[str, str], address: str, managers: int
+) -> None:
+    dns.update({"second.example": address} if address else {})
+    infos = {**HERE, "second.example": UNREACHABLE, "m3": ill("inactive")}
+    addresses = {"m1": ["192.0.2.1"], "m3": ["192.0.2.3"]}
+    assert len(fence(infos, addresses=addresses)["reasons"]) == managers
+    assert len(fence(infos, addresses=addresses, lost=["second.example"])["reasons"]) == managers - 1
 
 
 @pytest.mark.parametrize(

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import stat
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import requests
@@ -181,6 +183,37 @@ def test_an_image_that_exists_only_for_another_architecture_needs_a_replacement(
     native = docker.add(Image(b"arm64"), replacement)
     assert actions(node.restore(snapshots[0], images=[image])) == ["restored"]
     assert docker.state["tags"]["db:1"] == native
+
+
+def cut_power_during_load(node, image):
+    with node.monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+        patch.setattr(trees, "flush", Mock(side_effect=KeyboardInterrupt))
+        node.restore(images=[image])
+
+
+def test_an_image_that_was_not_flushed_is_loaded_again(node, stored, docker):
+    image = stored.image()
+    cut_power_during_load(node, image)
+    (docker.directory / image["id"]).write_bytes(b"")
+    task = {"Id": "failed-task", "Names": ["/db.1"], "ImageID": image["id"], "State": "exited", "Mounts": []}
+    node.containers.append({**task, "Labels": {"com.docker.swarm.service.id": "id-db"}})
+
+    assert node.restore(images=[image], check=True)["images"] == ["db:1"]
+    assert node.restore(images=[image])["images"] == ["db:1"]
+
+    assert (docker.directory / image["id"]).stat().st_size and docker.state["tags"] == {"db:1": image["id"]}
+    assert any("rm" in call and "failed-task" in call for call in docker.calls)
+    assert not node.restore(images=[image])["changed"]
+
+
+def test_an_image_in_doubt_is_not_taken_from_a_container(node, stored, docker):
+    image = stored.image()
+    cut_power_during_load(node, image)
+    node.containers.append({"Id": "own", "Names": ["/editor"], "ImageID": image["id"], "State": "exited", "Mounts": []})
+    problem = node.restore(images=[image], keep_going=True)["failed_images"]["db:1"]
+    assert "in use by editor" in problem and docker.state["images"] == [image["id"]]
+    Path(re.search(r"delete (\S+) instead", problem)[1]).unlink()
+    assert not node.restore(images=[image])["changed"]
 
 
 def test_an_image_that_can_be_pulled_is_no_obstacle(node, stored):

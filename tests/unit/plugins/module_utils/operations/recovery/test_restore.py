@@ -91,6 +91,7 @@ def decide(state: str = "inactive", **more: Any) -> None:
         "has_state": False,
         "cluster_id": None,
         "is_archived": False,
+        "restored": "",
     }
     host = module.InitialState(**{**facts, **{name: more.pop(name) for name in list(more) if name in facts}})
     archived = {"engine_version": "28.5.2"}
@@ -711,6 +712,13 @@ def test_an_older_engine_is_refused_also_when_it_is_down(world: World, running: 
 def test_a_member_of_a_swarm_is_refused(world: World) -> None:
     world.put_into_old_swarm()
     assert "its engine is in a swarm already (state manager, cluster blue)" in str(refused(world, Refused))
+
+
+def test_the_later_of_two_restores_is_not_told_to_replace_the_state(world: World) -> None:
+    world.make()
+    with pytest.raises(Refused, match="another run has restored this archive here") as caught:
+        world.make()
+    assert "replace_state" not in str(caught.value)
 
 
 def test_a_state_that_no_engine_runs_on_is_refused(world: World) -> None:

@@ -5,11 +5,16 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import confined
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import with_restoring
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.late_deployments import plan_deployments
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import host_steps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, copy_of, data_play, point_of, swarm_of, use
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FIXTURES
 
@@ -21,16 +26,16 @@ POINT = point_of(
 IN_USE = {"action": "failed", "used_by": ["db.1.abc"]}
 
 
-def plan(service, *, released=(), late=("db", "media"), **results):
+def plan(service, *, released=(), late=("db", "media"), held_back=(), **results):
     """All data goes to w1. The service media is released with its data."""
     play = data_play(service, app("media", "media"))
     data = [{"kind": "volume", "source": name, "action": "restored", **results.get(name, {})} for name in late]
     play.register("late_info", play.task_results["info"])
     play.register("data_arrived", {"w1": {"results": [{"data": data}, {"released": ["media", *released]}]}})
     hosts = host_steps(play, POINT, [RestoreTarget(copy, "w1", copy.source) for copy in POINT.copies], [], "restore")
-    return plan_deployments(
-        play, swarm_of(play).swarm.cluster_id, POINT, hosts, {"w1": [f"{name}@w1" for name in late]}
-    )
+    chosen = ChosenPoint(POINT, [Mock(id=POINT.id)])
+    postponed = {"w1": [f"{name}@w1" for name in late]} if late else {}
+    return plan_deployments(play, swarm_of(play).swarm.cluster_id, chosen, hosts, postponed, held_back)
 
 
 def starts(planned):
@@ -69,3 +74,25 @@ def test_a_service_is_not_started_while_a_part_of_its_data_is_missing():
 def test_a_constraint_that_excludes_the_node_with_the_data_is_a_problem():
     planned = plan(app("db", "db", "settings", on=["w2"], constraints=["node.hostname==w2"]))
     assert not planned.services and "db.1 cannot start on w1" in planned.problems[0]
+
+
+def stopped_db(point=POINT.id, **notes):
+    db = app("db", "db", "settings", on=[""])
+    db.service["Spec"] = confined(with_restoring(db.service["Spec"], point, notes=notes), {1: "id-w1"}, {}, ["id-w1"])
+    return db
+
+
+def test_a_rerun_without_downloads_starts_the_service_that_an_earlier_run_has_stopped():
+    planned = plan(stopped_db(), late=())
+    assert [(step.id, step.nodes) for step in planned.starts] == [("id-db", ["id-w1"])]
+    assert not (planned.services or planned.problems)
+
+
+def test_a_stopped_service_is_not_started_without_its_data():
+    assert not plan(stopped_db(), late=(), held_back=["service/db"]).starts
+    assert not plan(stopped_db(), db={"action": "failed"}).starts
+
+
+def test_a_service_that_a_move_or_restore_data_has_stopped_is_left_to_that():
+    assert not plan(stopped_db("id-of-a-move"), late=()).starts
+    assert not plan(stopped_db(choice={"request": "latest", "points": {}}), late=()).starts

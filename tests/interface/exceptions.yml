@@ -3,3 +3,9 @@
 
 changes:
   "role backup/main option backup_keep: default changed": A busy day erased all earlier archives.
+  "role swarm/data option swarm_data_select: default changed": Volumes without a label had no backup.
+  "role swarm/data option swarm_data_bind_mounts: default changed": The selection "all" left bind mounts out.
+  "role swarm/data option swarm_require_readiness: default changed": A backup passed although no service would return.
+  "role verify_backup/main option verify_backup_data: default changed": A verification passed without testing any data.
+  "role verify_backup/main option verify_backup_read_parts: default changed": Older data was never read.
+  "role health/main option health_backup_hours: default changed": A swarm without any archive passed.

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import socket
 import subprocess
@@ -40,9 +41,9 @@ def site(lab, playbook, tmp_path):
         subprocess.run(["umount", "--lazy", disk], check=True)
 
 
-def spoil(lab):
+def spoil(lab, tasks=1):
     """Overwrite the data, and return what it was."""
-    task = markers.tasks(lab, 1)["app.1"]
+    task = markers.tasks(lab, tasks)["app.1"]
     markers.overwrite(lab, task, "spoiled")
     return task.identity
 
@@ -85,6 +86,31 @@ def test_a_full_disk_is_named_keeps_the_old_point_readable_and_has_a_way_out(sit
 
     (disk / "filler").unlink()
     site.back_up()
+
+
+@pytest.mark.parametrize("is_compressible", [False, True])
+def test_a_new_volume_that_cannot_fit_is_found_before_a_pause(site, is_compressible):
+    host = site.lab.host("m1")
+    markers.create(host, "videos", "videos")
+    try:
+        container = markers.tasks(site.lab, 2)["videos.1"].container
+        source = "yes" if is_compressible else "cat /dev/urandom"
+        host.run(f"{source} | head -c 60m > /var/lib/docker/volumes/videos/_data/large")
+        began = host.run("date +%s").stdout.strip()
+        said = failure_of(site.run("backup_data", check_rc=False))
+        events = f"docker events --since {began} --until 0s --filter container={container} --filter event=pause"
+        assert host.run(events).stdout == ""
+        original = spoil(site.lab, 2)
+        site.run("restore_data", *RESTORE)
+        assert markers.tasks(site.lab, 2)["app.1"].identity == original
+        if is_compressible:
+            pasted = '{"swarm_data_select": ' + re.search(r"swarm_data_select: (\[.*?\])", said)[1] + "}"
+        else:
+            pasted = "swarm_disposable_volumes=" + re.search(r"add (\S+) to swarm_disposable_volumes", said)[1]
+        site.run("backup_data", pasted)
+    finally:
+        host.run("docker service rm videos")
+        wait_until(lambda: host.docker("volume", "rm", "videos", check=False), timeout=60, what="an unused volume")
 
 
 def test_a_default_image_that_does_not_fit_is_left_out_as_check_mode_says(site):

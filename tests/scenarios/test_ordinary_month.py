@@ -67,7 +67,7 @@ class Site:
         self.stacks.work(len(self.points) + 1)
         backup = self.back_up(meanwhile)
         self.stacks.settle()
-        health = self.play("health -e health_backup_hours=26", health_status)
+        health = self.play("health", health_status)
         findings = ("WARNING single_manager", *findings)
         assert [*alarms(backup, warnings), *alarms(health, findings)] == []
         assert [pattern for pattern in findings if not re.search(pattern, health)] == []
@@ -94,7 +94,7 @@ def site(lab_factory, tmp_path_factory):
         }
         data_settings = re.findall(r"(?ms)^```ini\n(.*?)^```", README.read_text())[-1]
         manager, *workers = HOSTS
-        lines = ["[swarm_managers]", manager, "[swarm_workers]", *workers, "[all:vars]", "swarm_require_readiness=true"]
+        lines = ["[swarm_managers]", manager, "[swarm_workers]", *workers, "[all:vars]"]
         (home / "inventory").write_text("\n".join([*lines, data_settings]))
         yield Site(OrdinaryStacks(lab), home, env)
 

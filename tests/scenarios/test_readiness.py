@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import json
 import re
 
 from helpers import markers
 
 from ansible_collections.quorate.swarm.tests.unit.fake_monitor import running_monitor
+from quorate_lab.process import wait_until
 
 
 def test_a_night_is_green_only_without_open_gaps(lab_factory, playbook, tmp_path):
@@ -24,7 +26,6 @@ def test_a_night_is_green_only_without_open_gaps(lab_factory, playbook, tmp_path
         settings = {
             "swarm_data_repository": str(tmp_path / "points"),
             "swarm_data_select": ["service/shop_db", "service/shop_web", "service/forum"],
-            "swarm_require_readiness": True,
             "swarm_heartbeat_url": monitor.healthchecks,
             "swarm_metrics_directory": str(tmp_path),
             "swarm_metrics_host": "localhost",
@@ -53,3 +54,53 @@ def test_a_night_is_green_only_without_open_gaps(lab_factory, playbook, tmp_path
         settings["swarm_accepted_findings"] = ["recovery_gap:/data/base"]
         assert "3 of 4 services would return" in playbook(lab, "backup_data", settings).stdout
         assert monitor.states[-1] == "up" and services_with_gaps() == []
+
+
+def test_with_only_a_repository_each_gap_is_red_until_its_setting_is_pasted(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 0) as lab, running_monitor() as monitor:
+        host = lab.hosts["m1"]
+        host.run("mkdir -p /srv/uploads /srv/videos && head -c 12000000 /dev/urandom >/srv/videos/film")
+        host.run("docker run --name build busybox touch /program && docker commit build local:1 && docker rm build")
+        create = "docker service create --detach --no-resolve-image --stop-signal KILL"
+        host.run(
+            f"{create} --name shop --mount src=shop,dst=/d --mount type=bind,src=/srv/uploads,dst=/u busybox sleep 1d"
+        )
+        site = {"swarm_data_repository": str(tmp_path / "points"), "verify_backup_host": "m1"}
+
+        def run_all(**settings):
+            """Return the output of each playbook, and whether it and the monitor were green."""
+            backup = playbook(
+                lab, "backup_data", {**site, **settings, "swarm_heartbeat_url": monitor.healthchecks}, check_rc=False
+            )
+            runs = [
+                backup,
+                *(playbook(lab, name, {**site, **settings}, check_rc=False) for name in ("verify_backup", "health")),
+            ]
+            return [run.readable() for run in runs], [*(run.rc == 0 for run in runs), monitor.states[-1] == "up"]
+
+        assert [playbook(lab, name, site, check_rc=False).rc for name in ("verify_backup", "health")] == [2, 2]
+
+        gaps = {
+            "cinema": "--mount type=bind,src=/srv/videos,dst=/videos,readonly busybox sleep 1d",
+            "declined": "--label quorate.swarm.backup=false --mount src=declined,dst=/d busybox sleep 1d",
+            "postgres": "--mount dst=/pg busybox sh -c 'echo 17 >/pg/PG_VERSION; sleep 1d'",
+            "covered": "--mount src=covered,dst=/d --mount dst=/d/base busybox sh -c 'date >/d/base/rows; sleep 1d'",
+            "registry": "--mount dst=/var/lib/registry busybox sh -c 'date >/var/lib/registry/blob; sleep 1d'",
+            "built": "--label quorate.swarm.backup.image=false local:1 sleep 1d",
+        }
+        for name, options in gaps.items():
+            host.run(f"{create} --name {name} {options}")
+        wait_until(lambda: len(host.docker("ps", "--quiet").split()) == 7, timeout=120, what="seven tasks")
+        outputs, green = run_all()
+        assert green == [False] * 4
+        for output in outputs:
+            assert set(re.findall(r"add recovery_gap:(\w+):\S+ to swarm_accepted_findings", output)) == set(gaps), (
+                output
+            )
+
+        closing = re.search(r'Set swarm_data_select: (\[[^]]*videos"\])', outputs[0])[1]
+        accepting = [entry for entry in re.findall(r"add (recovery_gap:\S+)", outputs[0]) if "cinema" not in entry]
+        outputs, green = run_all(swarm_data_select=json.loads(closing), swarm_accepted_findings=accepting)
+        assert green == [True] * 4, outputs
+        for name in ("volume shop", "bind mount /srv/uploads", "bind mount /srv/videos", "Part 2 of 12"):
+            assert name in outputs[1]

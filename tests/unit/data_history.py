@@ -80,10 +80,11 @@ class Stored:
     record: Lineage | None = None
     size: int = 1000  #: of its files. Its dump has a twentieth
     is_undecided: bool = False  #: whether a restore has found it in place of its copy
+    since: int = 0  #: when it was created; 0 if that is unknown
 
 
 def _copy(source, held, ages):
-    copy = ages or DataCopy("bind mount" if source.startswith("/") else "volume", source)
+    copy = ages or DataCopy("bind mount" if source.startswith("/") else "volume", source, created=held.since)
     if held.record is None:
         return copy
     return dataclasses.replace(

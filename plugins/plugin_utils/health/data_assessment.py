@@ -15,9 +15,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import MovedTags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem, SwarmData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.assessment import with_findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks import data_backups
+from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.backups import archive_hours
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, SwarmHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.revision import (
@@ -38,8 +39,9 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: st
     backups = status.value.swarms[health.cluster_id] if status.value else SwarmBackups([], [], status.cause)
     data = _of_repository(backups, play.now)
     options = play.options_for(HealthOptions)
-    earlier = list(counting_archive_of(data.archive_point, health, limit=options.backup_hours, now=play.now))
-    unprotected: list[DataItem] = []
+    earlier = list(counting_archive_of(data.archive_point, health, limit=archive_hours(play), now=play.now))
+    if data.problem:  # the repository may well have a recent archive
+        earlier = [finding for finding in earlier if finding.id not in ("backup_missing", "backup_old")]
     findings: list[Finding] = []
     try:
         if swarm is None or not swarm.host:
@@ -51,24 +53,23 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: st
             earlier = [with_moved_tag(finding, tags) for finding in earlier]
         selection = DataSelection(held, play.shared)
         findings += data_backups.check_lost(LedgerComparison(selection, ledger_of(backups.points), [], "").lost)
-        data = dataclasses.replace(data, volumes=volumes_of(selection, backups))
-        unprotected = selection.unprotected_bind_mounts
+        data = dataclasses.replace(data, volumes=volumes_of(selection, backups, play.now))
     except Refused as error:
         if health.host:  # without a manager to query, the finding quorum_lost reports the cause
             what = f"could not {error.attempted}: {error.cause}"
-            findings.append(Finding("data_unchecked", "warning", what, remedy=error.remedy or "Run again"))
+            findings.append(Finding("data_unchecked", "error", what, remedy=error.remedy or "Run again"))
     names = ((member.host, member.hostname, member.node_id) for member in health.members)
     accepted = AcceptedFindings(play.shared.swarm_accepted_findings, names)
     unknown = Readiness(health.cluster_id, problem=backups.problem or "there is no recovery point")
     readiness = (backups.readiness or unknown).accepting(play.shared.swarm_accepted_findings)
     findings += [
-        *data_backups.check_readiness(readiness, is_required=play.shared.swarm_require_readiness),
+        *data_backups.check_readiness(readiness, is_required=play.shared.swarm_require_readiness and not data.problem),
         *data_backups.check_repository(data),
         *data_backups.check_copies(backups),
         *data_backups.check_kept_copies(backups),
         *data_backups.check_verifications(data, accepted, health.host or ""),
         *data_backups.check_backups(data, accepted, options.data_hours, play.now),
-        *data_backups.check_selection(data, accepted, unprotected),
+        *data_backups.check_selection(data, accepted),
     ]
     # A pin would tie such a service to its empty volume.
     emptied = {finding.object for finding in findings if finding.id == "data_lost"}

@@ -87,6 +87,7 @@ class VolumeHealth:
     backup: LastBackup | None
     verification: LastVerification | None
     is_optional: bool = False  #: whether it is a read-only bind mount, whose lack of a backup is no finding
+    since: str = ""  #: when it was created or first filled, or the time of the run if it is empty; empty if unknown
 
     def __str__(self) -> str:
         return f"{self.kind} {self.source} on {self.hostname}"

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import ANONYMOUS
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
@@ -18,13 +19,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
 )
 
 
-def volumes_of(selection: DataSelection, backups: SwarmBackups) -> list[VolumeHealth]:
+def volumes_of(selection: DataSelection, backups: SwarmBackups, now: float) -> list[VolumeHealth]:
     """The backup state of all volumes and bind mounts, except unused anonymous volumes."""
     items = (item for item in selection.swarm.items if item.obstacle != ANONYMOUS or item.containers)
-    return [_volume_health(selection, item, backups) for item in items]
+    return [_volume_health(selection, item, backups, now) for item in items]
 
 
-def _volume_health(selection: DataSelection, item: DataItem, backups: SwarmBackups) -> VolumeHealth:
+def _volume_health(selection: DataSelection, item: DataItem, backups: SwarmBackups, now: float) -> VolumeHealth:
     return VolumeHealth(
         node_id=item.node.id,
         hostname=item.node.hostname,
@@ -36,7 +37,15 @@ def _volume_health(selection: DataSelection, item: DataItem, backups: SwarmBacku
         is_overlooked=_is_overlooked(selection, item),
         backup=_last_backup(selection, item, backups),
         verification=_last_verification(selection, item, backups),
+        since=_since(selection, item, now),
     )
+
+
+def _since(selection: DataSelection, item: DataItem, now: float) -> str:
+    facts = selection.swarm.facts.get(item.node.id)
+    copy = facts.storage.copy_of(item.data) if facts and facts.storage else None
+    seconds = (now if copy.is_empty else copy.since) if copy else 0
+    return moment_text(seconds) if seconds else ""
 
 
 def _is_overlooked(selection: DataSelection, item: DataItem) -> bool:

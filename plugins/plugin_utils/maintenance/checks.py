@@ -24,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.upgrades
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import SITE_PREFIX
 
 #: Health findings that the run itself fixes, by its backup or by the upgrade.
-_FIXED_BY_THE_RUN = ("backup_missing", "encrypted_networks_split")
+_FIXED_BY_THE_RUN = ("backup_missing", "backup_old", "encrypted_networks_split")
 _LOW_TOLERANCE = "fault_tolerance_too_low"
 _ACCEPT_OUTAGE = "To accept that, add -e maintain_allow_outage=true"
 

@@ -33,9 +33,10 @@ class AcceptedFindings:
 
     def covers(self, kind: str, subject: str) -> bool:
         """Whether a finding is accepted. One that lists several subjects needs an entry for each."""
-        return all(self._covers_one(kind, name) for name in subject.split(", "))
+        return all(self.covers_one(kind, name) for name in subject.split(", "))
 
-    def _covers_one(self, kind: str, subject: str) -> bool:
+    def covers_one(self, kind: str, subject: str) -> bool:
+        """Whether a finding about one subject is accepted."""
         names = {subject}
         if subject in self._aliases:
             names |= self._aliases[subject]

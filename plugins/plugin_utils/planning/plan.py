@@ -126,6 +126,12 @@ class Play:
         if self.settings and self.chosen:
             self.settings.require_agreement(self.chosen, prefixes)
 
+    def is_set(self, name: str) -> bool:
+        """Whether a shared variable has a value. The phase need not declare it, and it may be in a closed vault."""
+        return bool(
+            self.options.get(name) or (self.settings and self.chosen and self.settings.is_set(self.chosen, name))
+        )
+
     @property
     def shared(self) -> SwarmOptions:
         """The variables that all operations share."""

@@ -182,7 +182,7 @@ def plan(play: Play) -> BackupDataPlan:
         causes = "; ".join(problems.values()) or describe_states(play.infos)
         raise Refused("back up data", f"no swarm can be used ({causes})", f"To find out why: {CHECK_HEALTH.command}")
     if all(point.selects_nothing for point in points):
-        remedy = f"Give services the label {BACKUP}=true. Or, to back up all volumes, add -e swarm_data_select=all"
+        remedy = f"Give services the label {BACKUP}=true. Or, to back up all data, add -e swarm_data_select=all"
         skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
         labels = [note for point in points for note in label_notes(point.selection.swarm)]
         reasons = "; ".join([*_unmatched(points), *labels, *skipped])

@@ -458,7 +458,7 @@ def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str]) -> li
 
 
 def _fails_run(finding: Finding, fatal: t.Container[str]) -> bool:
-    """A gap in the readiness fails a run only with swarm_require_readiness, which makes it an error."""
+    """Whether a finding fails the run. A gap is a warning only if swarm_require_readiness says that it must not."""
     return finding.severity in fatal and (finding.id, finding.severity) != (RECOVERY_GAP, "warning")
 
 

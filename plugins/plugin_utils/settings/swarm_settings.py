@@ -104,7 +104,7 @@ class SwarmSettings:
     def values(self) -> Json:
         values = {name: self.hosts[owner].values[name] for name, owner in self._owners.items()}
         for own in self.hosts.values():
-            for name in own.custom & _SELECTING:
+            for name in own.stated & _SELECTING:
                 values[name] = [*values[name], *(item for item in own.values[name] if item not in values[name])]
             for name in own.stated & _EXCLUDING:
                 values[name] = [item for item in values[name] if item in own.values[name]]
@@ -206,6 +206,13 @@ class PlaySettings:
             except Refused:  # a failed read proves nothing
                 continue
         return ""
+
+    def is_set(self, chosen: SwarmSettings, name: str) -> bool:
+        """Whether any of the hosts sets a variable that the phase has not read. One in a closed vault is set."""
+        try:
+            return any(self.read(host, name) for host in chosen.hosts) if self.read else False
+        except Refused:
+            return True
 
     def _distinct_values(self, name: str, hosts: t.Iterable[str]) -> list[t.Any]:
         values = []

@@ -7,7 +7,6 @@ health_free_space: 1073741824
 health_snapshot_size: 268435456
 health_clock_skew: 10
 health_backup_level: manifest
-health_backup_hours: 0
 health_data_hours: 26
 health_archives_on: ""
 health_fail_on: error

@@ -55,12 +55,12 @@ argument_specs:
         description:
           - Maximum age in hours of each swarm's newest valid archive, or V(0) to skip the backup checks. The archives
             inside recovery points count too.
+          - If unset, it is O(health_data_hours) for a swarm with C(swarm_copies) or C(swarm_data_repository), else V(0).
         type: float
-        default: 0
       health_data_hours:
         description:
           - Maximum age in hours of each selected volume's last backup, or V(0) for no limit. Data backups are checked
-            only if C(swarm_data_repository) is set.
+            only if C(swarm_data_repository) is set. New data has that long to get its first backup.
         type: float
         default: 26
       health_archives_on:
@@ -70,7 +70,7 @@ argument_specs:
         type: str
         default: ""
       health_fail_on:
-        description: Lowest severity that fails the run. V(recovery_gap) fails it only with C(swarm_require_readiness).
+        description: Lowest severity that fails the run.
         type: str
         choices: [error, warning, never]
         default: error

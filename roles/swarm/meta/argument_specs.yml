@@ -281,27 +281,28 @@ argument_specs:
     options:
       swarm_data_select:
         description:
-          - Data to back up, in addition to that of services with the label C(quorate.swarm.backup).
-          - Each entry is V(all) for all local volumes, C(stack/NAME), C(service/NAME), C(volume/NAME) or the host path
-            of a bind mount. V(*) matches any text.
+          - Data to back up. Services with the label C(quorate.swarm.backup) are added, and V([]) selects only those.
+          - Each entry is V(all) for all local volumes and bind mounts, C(stack/NAME), C(service/NAME), C(volume/NAME)
+            or the host path of a bind mount. V(*) matches any text.
           - A path without any bind mount in it, or one that ends in C(/.), is backed up from every node that has it.
           - Network storage, such as an NFS volume, is selected only by its exact name or path.
         type: list
         elements: str
-        default: []
+        default: [all]
       swarm_require_readiness:
         description:
           - Fail P(quorate.swarm.backup_data#role), P(quorate.swarm.verify_backup#role) and P(quorate.swarm.health#role)
-            if a working service would not return with its newest data after the loss of all hosts. By default such a
-            gap is a warning. The backup is stored in either case.
-          - V(recovery_gap:NAME) in C(swarm_accepted_findings) accepts the gaps of a service, a volume or a path.
+            if a working service would not return with its newest data after the loss of all hosts. With V(false), such
+            a gap is a warning. The backup is stored in either case.
+          - V(recovery_gap:NAME) in C(swarm_accepted_findings) accepts the gaps of a service, a volume or a path, and
+            V(recovery_gap:SERVICE:NAME) accepts one gap of one service.
         type: bool
-        default: false
+        default: true
         version_added: 1.3.0
       swarm_data_bind_mounts:
-        description: Also back up the writable bind mounts of the selected services, and read-only ones of up to 10 MB.
+        description: Back up the writable bind mounts of the selected services, and read-only ones of up to 10 MB.
         type: bool
-        default: false
+        default: true
       swarm_data_exclude:
         description:
           - Paths to leave out of data backups, in addition to those of the label C(quorate.swarm.backup.exclude).

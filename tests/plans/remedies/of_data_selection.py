@@ -32,7 +32,13 @@ SETTINGS = "plugin_utils/data/sources/settings.py"
 EXCLUSION = "plugin_utils/data/sources/exclusion.py"
 COMMANDS = "plugin_utils/data/sources/commands.py"
 NEEDS = "plugin_utils/data/backup/service_needs.py"
+DECLINED = {"quorate.swarm.backup": "false"}
 
+tested_by(
+    "tests/plans/test_quiet_month.py::test_only_the_cache_needs_a_setting",
+    "plugin_utils/data/backup/ledger.py",
+    "If it is a cache",
+)
 tested_by(
     "tests/scenarios/test_restore_data_directories.py::test_the_directories_of_an_unused_and_of_a_bound_volume_were_deleted",
     SELECTION,
@@ -76,10 +82,11 @@ def listed(attempt, pattern):
     return [re.search(pattern, attempt.output)[1]]
 
 
-@remedy(PLAN, "to back up all volumes")
+@remedy(PLAN, "to back up all data")
 def nothing_is_selected(user, words):
     for service in with_data(user).values():
         service["labels"] = {}
+    user.inventory["swarm_data_select"] = []
     refused = back_up(user)
     assert not user.add_options(refused, refused.after(words)).failed
     assert newest_sources(user) == {"db", "queue-1", "queue-2"}
@@ -117,21 +124,21 @@ def a_whole_volume_is_excluded(user, words):
 @remedy(NEEDS, "to swarm_data_select")
 def a_volume_is_selected(user, words):
     with_data(user)["db"]["labels"] = {}
+    user.inventory["swarm_data_select"] = []
     user.inventory["swarm_data_select"] = listed(back_up(user, 1), rf"Add (\S+) {words}")
     assert "will not return" not in back_up(user).output and "db" in newest_sources(user)
 
 
 @remedy(NEEDS, "to swarm_disposable_volumes")
 def a_volume_is_declared_as_not_needed(user, words):
-    with_data(user)["db"]["labels"] = {}
-    user.inventory["swarm_disposable_volumes"] = listed(back_up(user, 1), rf"or (\S+) {words}")
+    with_data(user)["db"]["labels"] = DECLINED
+    user.inventory["swarm_disposable_volumes"] = listed(back_up(user, 1), rf"or add (\S+) {words}")
     assert "2 of 2 services would return" in back_up(user).output
 
 
-@remedy("plugin_utils/data/readiness/wording.py", "To accept this instead")
+@remedy("plugin_utils/data/readiness/wording.py", "To accept this gap")
 def a_missing_volume_is_accepted(user, words):
-    with_data(user)["db"]["labels"] = {}
-    user.inventory["swarm_require_readiness"] = True
+    with_data(user)["db"]["labels"] = DECLINED
     failed = back_up(user, 1)
     user.inventory["swarm_accepted_findings"] = listed(failed, rf"{words}, add (\S+) to swarm_accepted_findings")
     assert failed.failed and not back_up(user).failed
@@ -140,11 +147,11 @@ def a_missing_volume_is_accepted(user, words):
 @remedy(NEEDS, "Create it when you set up a host")
 def a_path_that_no_restore_creates_is_accepted(user, words):
     with_data(user)
-    user.inventory.update(swarm_disposable_volumes=["/srv/files"], swarm_require_readiness=True)
+    user.inventory.update(swarm_disposable_volumes=["/srv/files"])
     with bind_mount(user, "/srv/files", read_only=True):
         failed = back_up(user, 1)
         user.inventory["swarm_accepted_findings"] = listed(
-            failed, rf"{words}, and add (\S+) to swarm_accepted_findings"
+            failed, rf"{words}. To accept this gap, add (\S+) to swarm_accepted_findings"
         )
         assert failed.failed and not back_up(user).failed
 
@@ -161,24 +168,22 @@ def an_empty_volume_is_accepted(user, words):
         assert "has no files" not in back_up(user).output
 
 
-@remedy(SELECTION, "bind mounts need swarm_data_bind_mounts=true")
+@remedy(SELECTION, "swarm_data_bind_mounts is false")
 def a_bind_mount_is_left_out(user, words):
     with_data(user)
     with bind_mount(user, "/srv/files"):
-        back_up(user, 1).after(words)
-        assert not back_up(user, swarm_data_bind_mounts=True).failed and "/srv/files" in newest_sources(user)
+        back_up(user, 1, swarm_data_bind_mounts=False).after(words)
+        assert not back_up(user).failed and "/srv/files" in newest_sources(user)
 
 
-@remedy(SELECTION, "set swarm_data_bind_mounts=true")
-def a_bind_mount_of_a_failing_service_is_left_out(user, words):
-    def fail(container, tasks):
-        tasks[:] = [dataclasses.replace(task, state="failed", desired="shutdown") for task in tasks]
-
-    with_data(user)
-    user.inventory["swarm_data_select"] = ["all"]
-    with changed_service("db", fail), bind_mount(user, "/srv/files"):
-        back_up(user, 1).after(words)
-        assert words not in back_up(user, swarm_data_bind_mounts=True).output and "/srv/files" in newest_sources(user)
+@remedy(NEEDS, "Set swarm_data_select")
+def a_path_is_added_to_the_default_selection(user, words):
+    with_data(user)["queue"]["labels"] = {}
+    with bind_mount(user, "/srv/files", read_only=True, read_only_paths={"/srv/files": "larger than 10 MB"}):
+        failed = back_up(user, 1)
+        user.inventory.update(yaml_load(re.search(r"Set (swarm_data_select: .*?\])", failed.output)[1]))
+        assert failed.failed and not back_up(user).failed
+    assert newest_sources(user) == {"db", "queue-1", "queue-2", "/srv/files"}
 
 
 @remedy(SELECTION, "Select only other paths")
@@ -214,7 +219,6 @@ def a_network_volume_is_named(user, words):
 @remedy("plugin_utils/data/sources/read_only.py", "Name it in swarm_data_select")
 def a_large_read_only_path_is_named(user, words):
     with_data(user)
-    user.inventory["swarm_data_bind_mounts"] = True
     with bind_mount(user, "/srv/files", read_only=True, read_only_paths={"/srv/files": "larger than 10 MB"}):
         back_up(user, 1)
         assert any(words in line for line in manifests(user)[-1]["skipped"])
@@ -224,13 +228,12 @@ def a_large_read_only_path_is_named(user, words):
 @remedy("plugin_utils/data/backup/selection_lines.py", "To leave out a path with secrets")
 def a_read_only_path_is_left_out(user, words):
     with_data(user)
-    user.inventory["swarm_data_bind_mounts"] = True
     with bind_mount(user, "/srv/keys", read_only=True, read_only_paths={"/srv/keys": ""}):
         back_up(user, 1).after(words)
         assert "/srv/keys" in newest_sources(user)
-        assert not back_up(user, swarm_disposable_volumes=["/srv/keys"]).failed and "/srv/keys" not in newest_sources(
-            user
-        )
+        user.inventory["swarm_accepted_findings"] = ["recovery_gap:/srv/keys"]
+        assert not back_up(user, swarm_disposable_volumes=["/srv/keys"]).failed
+        assert "/srv/keys" not in newest_sources(user)
 
 
 @remedy("plugin_utils/data/sources/oversights.py", "to which the standalone container")

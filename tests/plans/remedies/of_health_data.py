@@ -14,7 +14,6 @@ from unittest import mock
 from ansible.parsing.splitter import parse_kv
 from cases import DATA, RED, data_of, swarm_with_data
 from interpreter import Killed, Run
-from simulated import data as simulated_data
 from simulated_modules import MODULES
 from test_job_data import App, Restart, warnings
 
@@ -114,18 +113,17 @@ def new_data_is_backed_up(user):
 
 @cures("data_backup_old", BACKUPS, "Find out why no backup has run")
 def old_copies_are_renewed(user):
-    backed_up(user)
-    user.inventory["health_data_hours"] = 26
-    text = yield
-    with mock.patch.object(simulated_data, "CREATED", time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())):
-        paste(user, text)
+    with_data(user)
+    back_up(user, minutes_ago=27 * 60)
+    paste(user, (yield))
 
 
 @cures("recovery_gap", BACKUPS, "Back up the data")
 def the_first_point_is_made(user):
-    with_data(user)
+    backed_up(user)
+    for snapshot in user.controller.glob("repository/points/*.json"):
+        snapshot.unlink()
     user.world.swarms[RED]["services"] = []
-    user.inventory["swarm_require_readiness"] = True
     paste(user, (yield))
 
 
@@ -147,27 +145,12 @@ def the_password_of_the_repository_is_corrected(user):
     user.inventory["swarm_data_repository"] = right
 
 
-@cures("data_not_selected", BACKUPS, "Select it with swarm_data_select")
+@cures("data_not_selected", BACKUPS, "Add it to swarm_data_select")
 def overlooked_data_is_selected(user):
     backed_up(user)["queue"]["labels"] = {}
+    user.inventory["swarm_data_select"] = []
     yield
     user.inventory["swarm_data_select"] = ["service/queue"]
-
-
-@cures("bind_mount_not_selected", BACKUPS, "set swarm_data_bind_mounts to true")
-def bind_mounts_are_selected(user):
-    backed_up(user)
-    user.inventory["swarm_data_select"] = ["all"]
-
-    def mount_a_path(call, facts):
-        for service in (facts.get("workloads") or {}).get("services", ()):
-            if service["Spec"]["Name"] == "db":
-                path = {"Type": "bind", "Source": "/srv/uploads", "Target": "/uploads"}
-                service["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"].append(path)
-
-    change_facts(mount_a_path)
-    yield
-    user.inventory["swarm_data_bind_mounts"] = True
 
 
 @remedy(BACKUPS, "Otherwise the plan of quorate.swarm.restore_data offers")

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import service_data
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult, StoredData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo, VolumeInfo
@@ -116,7 +117,7 @@ def swarm_data_backup(call: Call) -> Json:
                     "volume",
                     source,
                     group["method"],
-                    CREATED,
+                    moment_text(),
                     snapshot[:8],
                     "content",
                     size,

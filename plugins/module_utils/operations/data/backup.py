@@ -8,6 +8,9 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import functools
+import itertools
+import json
+import math
 import stat
 import typing as t
 from pathlib import Path
@@ -39,6 +42,7 @@ from ...errors import CopyFailed, DaemonFailed, EngineError, Refused, SwarmError
 from ...host.background import run_in_background
 from ...host.critical import ended_with_controller
 from ...host.disk import require_room
+from ...listing import size_text
 from ...module import Host
 from ...moment import moment, moment_text
 from ...parsing.excludes import Excludes
@@ -66,6 +70,12 @@ class _UploadGroup:
     @property
     def size(self) -> int:
         return sum(item.allocated for item in self.items)
+
+    @property
+    def new_items(self) -> list[Item]:
+        """The items whose files need their size in the repository. A dump is smaller than its database."""
+        must_fit = (given["must_fit"] and self.method != "dump" for given in self.options["data"])
+        return list(itertools.compress(self.items, must_fit))
 
 
 class DataBackup:
@@ -110,7 +120,7 @@ class DataBackup:
         for options in self._params["groups"]:
             with self._record_failure():
                 groups.append(_UploadGroup(options, self._items(options)))
-        groups.sort(key=lambda group: group.size)
+        groups = self._fitting(sorted(groups, key=lambda group: group.size))
         dumps = [group for group in groups if group.method == "dump"]
         small = [group for group in groups if group.method != "dump" and group.size <= SMALL_BYTES]
         large = [group for group in groups if group.method != "dump" and group.size > SMALL_BYTES]
@@ -129,6 +139,26 @@ class DataBackup:
         for image in () if self._host.check else self._params["extra_images"]:
             with self._steps.step(f"store image {image['id'][:19]}"):
                 self._store_extra_image(image["id"], image["size"])
+
+    def _fitting(self, groups: t.Iterable[_UploadGroup]) -> list[_UploadGroup]:
+        """Return the groups for which the repository has room. The others would fill its disk, and so fail all backups."""
+        room = math.inf if self._params["room"] is None else self._params["room"]
+        fitting = []
+        for group in groups:
+            size = sum(item.allocated for item in group.new_items)
+            if size <= room:
+                room -= size
+                fitting.append(group)
+                continue
+            largest = max(group.new_items, key=lambda item: item.allocated).location.data
+            cause = f"it has {size_text(size)}, and the repository has room for {size_text(int(room))}"
+            remedy = (
+                f"Nothing was paused for it. Free space there. If it may be lost, add {largest.source} to "
+                "swarm_disposable_volumes. If it would fit when compressed, select it by name too, as in "
+                f"swarm_data_select: {json.dumps(['all', largest.selector], ensure_ascii=False)}"
+            )
+            self._failures.append(str(Refused(f"back up {names_of(group.items)}", cause, remedy)))
+        return fitting
 
     def _store_optional_paths(self) -> None:
         pending = [] if self._host.check else list(self._params["optional_paths"])

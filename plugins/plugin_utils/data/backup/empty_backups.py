@@ -29,7 +29,7 @@ def empty_backup_notes(selection: DataSelection, point: Point) -> t.Iterator[str
 
 
 def _services_without_files(selection: DataSelection, point: Point) -> dict[str, str]:
-    """Describe the running services with an empty copy, and either no other data or a database in an anonymous volume."""
+    """Describe the running services with an empty copy, and no other data."""
     empty = {(copy.node_id, copy.data) for copy in point.copies if copy.files == 0 and not copy.excludes}
     empty_mounts = collections.defaultdict(set)
     may_have_files = set()
@@ -39,19 +39,15 @@ def _services_without_files(selection: DataSelection, point: Point) -> dict[str,
                 empty_mounts[use.service].add(f"{item.data} at {use.target}")
             elif use.slots and (item.is_network or not item.is_expendable):
                 may_have_files.add(use.service)
-    databases = {}
-    for node in selection.swarm.facts.values():
-        databases.update({mount.service_id: mount.target for mount in node.anonymous_mounts if mount.has_database})
     notes = {}
     for name, mounts in empty_mounts.items():
         facts = selection.swarm.services[name].facts
-        advice = "Check that it does not write its data to another path of its container"
-        if facts.id in databases:
-            advice = f"It has a database in an anonymous volume at {databases[facts.id]}, which is not backed up"
-        elif name in may_have_files:
-            continue
-        if any(replica.task for replica in facts.replicas) and not facts.runs_to_completion:
-            notes[name] = f"{name} is running, but the backup of its {abridged(sorted(mounts))} has no files. {advice}"
+        is_server = any(replica.task for replica in facts.replicas) and not facts.runs_to_completion
+        if is_server and name not in may_have_files:
+            notes[name] = (
+                f"{name} is running, but the backup of its {abridged(sorted(mounts))} has no files. "
+                "Check that it does not write its data to another path of its container"
+            )
     return notes
 
 

@@ -114,6 +114,8 @@ class MissingData:
         advice = _job_advice(self.service)
         if self.home and self.data.kind != "volume":
             advice = f". If it only reads files that all hosts have, mount them read-only{advice}"
+        if not self.removed_host and not self.lineage.startswith(NETWORK_LINEAGE):
+            advice = f". If it is a cache, add {self.data.source} to swarm_disposable_volumes{advice}"
         return f"{self.what}. {remedy}. To give up all missing data of the service instead, add -e backup_data_give_up={name}{advice}."
 
 

@@ -10,7 +10,7 @@ import functools
 import posixpath
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import rendered
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, rendered
 from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges import id_range_of
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
@@ -119,6 +119,18 @@ class NewPoint:
         if self._opened is None or self._opened.free is None:
             return {}
         return self.images.without_room(self._opened.free, self._opened.images.get(self.cluster_id, []))
+
+    @property
+    def room(self) -> int | None:
+        """The free bytes of the repository, if it is a directory."""
+        return self._opened.free if self._opened else None
+
+    @functools.cached_property
+    def unasked_new_data(self) -> set[tuple[str, LocalData]]:
+        """The keys of the items that no point has, and that the user has not named. They are stored only if they fit."""
+        known = {data.lineage for data in self.ledger.data}
+        new = (item for item in self.selection.wanted if self.comparison.lineages[item.key] not in known)
+        return {item.key for item in new if not self.selection.is_named(item)}
 
     def earlier_images(self, node_id: str) -> dict[str, str]:
         """The previous point's snapshots of the images of a node, by ID. Another node may have another platform."""

@@ -36,6 +36,7 @@ class DataStep:
     chosen_for: list[str]
     excludes: list[str]
     network: bool
+    must_fit: bool
 
 
 @dataclasses.dataclass(frozen=True)
@@ -72,6 +73,7 @@ class NodeBackupStep:
     optional_paths: list[OptionalPathStep]
     extra_images: list[ExtraImageStep]
     image_snapshots: dict[str, str]
+    room: int | None
 
 
 def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
@@ -95,6 +97,7 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
             _optional_paths(point, node_id),
             extra,
             point.earlier_images(node_id),
+            point.room,
         )
     return steps
 
@@ -121,6 +124,7 @@ def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
         chosen_for=point.comparison.chosen.get(key, []),
         excludes=point.selection.excludes[key],
         network=is_network,
+        must_fit=key in point.unasked_new_data,
     )
 
 

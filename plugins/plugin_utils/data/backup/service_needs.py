@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import collections
+import json
 import re
 import typing as t
 
@@ -26,7 +27,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs imp
     Needs,
     ServiceNeeds,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RECOVERY_GAP
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.read_only import belongs_to_system
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.registry_storage import (
     registries_that_lose_images,
@@ -60,9 +60,10 @@ def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
         need = DataNeed("", lost.data.kind, lost.data.source, lost.mount["Source"], list(lost.slots))
         found[lost.service.name].data.append(need)
     for hidden in selection.hidden_volumes:
-        reason = f"it hides {size_text(hidden.size)} from the mount around it, and each new task starts without them"
-        if hidden.is_above:
-            reason = f"it has a database of {size_text(hidden.size)} outside the mount below it"
+        size = size_text(hidden.size)
+        reason = f"it has a database of {size}, and each new task starts with an empty one"
+        if hidden.is_below_copy:
+            reason = f"it hides {size} from the mount around it, and each new task starts without them"
         remedy = f"Copy its content into a named volume, and mount that at {hidden.target}"
         found[hidden.service].data.append(DataNeed(hidden.node_id, HIDDEN, hidden.target, reason=reason, remedy=remedy))
     for service, directory in unmounted_image_stores(selection):
@@ -114,7 +115,7 @@ def _add_mount(
         is_disposable = (
             bool(reason) and item.is_expendable and (not use.read_only or swarm.is_declared(service, item.data.source))
         )
-        reason, remedy = _explained(item, reason, is_disposable=is_disposable)
+        reason, remedy = _explained(selection, item, reason, is_disposable=is_disposable)
         data = item.data
         needs.data.append(
             DataNeed(
@@ -152,18 +153,18 @@ def _is_external(selection: DataSelection, service: Service, mount: Json, item: 
     return item.is_network or not storage.local_data(spec, policy, shared=workloads.shared.get(item.node.id, ()))
 
 
-def _explained(item: DataItem, reason: str, *, is_disposable: bool) -> tuple[str, str]:
+def _explained(selection: DataSelection, item: DataItem, reason: str, *, is_disposable: bool) -> tuple[str, str]:
     """The reason for leaving an item out, and the setting that includes it."""
     if not reason:
         return "", ""
     if item.obstacle:
         return reason, "Move the data to a named local volume"
-    remedy = f"Add {item.data.selector} to swarm_data_select"
     if is_disposable:
-        remedy = (
-            f"Create it when you set up a host, and add {RECOVERY_GAP}:{item.data.source} to swarm_accepted_findings"
-        )
-        return "it is declared as not needed, but a restore creates only directories that services write to", remedy
+        reason = "it is declared as not needed, but a restore creates only directories that services write to"
+        return reason, "Create it when you set up a host"
+    remedy = f"Add {item.data.selector} to swarm_data_select"
+    if [selector.text for selector in selection.selectors] == ["all"]:  # the default, which a new list would replace
+        remedy = f"Set swarm_data_select: {json.dumps(['all', item.data.selector], ensure_ascii=False)}"
     if item.data.kind == "volume":
-        remedy += f", or {item.data.source} to swarm_disposable_volumes"
+        remedy += f", or add {item.data.source} to swarm_disposable_volumes"
     return reason.partition(". ")[0], remedy

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
@@ -47,6 +48,11 @@ class ServiceReadiness:
     def alarms(self) -> list[RecoveryGap]:
         return [gap for gap in self.gaps if self.was_working and not gap.is_accepted]
 
+    def entry_accepting(self, gap: RecoveryGap) -> str:
+        """Return the entry of swarm_accepted_findings for one gap. It does not hide later gaps of the service."""
+        subject = re.sub(r"[^\w/.@+=-]", "?", gap.subject)  # the others are wildcards, or separate entries
+        return f"{RECOVERY_GAP}:{self.name}:{subject}"
+
     def effect_of(self, gap: RecoveryGap) -> str:
         """Return what one gap does to the service. Older data is never the reason why it will not return."""
         return "would get older data" if self.outcome == WILL_NOT_RETURN and not gap.is_fatal else self.outcome
@@ -78,13 +84,14 @@ class Readiness:
         return sorted({name for service in self.working for name in service.dependencies})
 
     def accepting(self, entries: t.Iterable[str]) -> Readiness:
-        """Mark the gaps that entries of swarm_accepted_findings name, by their service or their subject."""
+        """Mark the gaps that entries of swarm_accepted_findings name: by service, by subject, or as SERVICE:SUBJECT."""
         accepted = AcceptedFindings(entries)
         services = []
         for service in self.services:
             gaps = []
             for gap in service.gaps:
-                is_named = any(accepted.covers(RECOVERY_GAP, name) for name in (service.name, gap.subject))
+                names = (service.name, gap.subject, f"{service.name}:{gap.subject}")
+                is_named = any(accepted.covers_one(RECOVERY_GAP, name) for name in names)
                 gaps.append(dataclasses.replace(gap, is_accepted=gap.is_accepted or is_named))
             services.append(dataclasses.replace(service, gaps=gaps))
         return dataclasses.replace(self, services=services)

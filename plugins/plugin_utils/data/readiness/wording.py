@@ -10,7 +10,6 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import age_text, moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import (
-    RECOVERY_GAP,
     RETURNS_OLDER,
     WILL_NOT_RETURN,
     Readiness,
@@ -59,6 +58,12 @@ def gap_text(service: ServiceReadiness, gap: RecoveryGap) -> str:
     return f"{service.name} {service.effect_of(gap)}: {gap.problem}"
 
 
+def gap_remedy(service: ServiceReadiness, gap: RecoveryGap) -> str:
+    """Return the setting that closes a gap, and the one that accepts it."""
+    entry = service.entry_accepting(gap)
+    return f"{gap.remedy.rstrip('.')}. To accept this gap, add {entry} to swarm_accepted_findings in the inventory"
+
+
 def service_lines(readiness: Readiness, now: float) -> t.Iterator[str]:
     """The lines for -v."""
     for service in readiness.services:
@@ -78,10 +83,7 @@ def report_readiness(play: Play, readiness: Readiness, report: Plan, *, is_requi
     report.lines += [*service_lines(readiness, play.now), detail(line)]
     report.verdict.append(f"  {forecast(readiness, play.now)}")
     gaps = [(service, gap) for service in readiness.services for gap in service.alarms]
-    rows = [f"{gap_text(service, gap)}. {gap.remedy.rstrip('.')}." for service, gap in gaps]
-    if rows:
-        name = gaps[-1][0].name
-        rows[-1] += f" To accept this instead, add {RECOVERY_GAP}:{name} to swarm_accepted_findings in the inventory."
+    rows = [f"{gap_text(service, gap)}. {gap_remedy(service, gap)}." for service, gap in gaps]
     if is_required:
         report.failures += [f"swarm {readiness.cluster_id}: {line}"] if readiness.problem else rows
     else:

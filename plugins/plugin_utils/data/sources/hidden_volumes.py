@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the data that seems to be in a selected mount, but is in an anonymous volume below or above it. Pure."""
+"""Find the anonymous volumes that have a database, or hide a part of a selected mount. Pure."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import Excludes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem, SwarmData
 
 
@@ -22,15 +21,18 @@ class HiddenVolume:
     node_id: str
     target: str  #: the path in the container
     size: int  #: bytes
-    is_above: bool = False  #: whether it is a database around the selected mount
+    is_below_copy: bool  #: whether it hides a part of a mount that is backed up; if not, it has a database
 
 
 def find_hidden_volumes(
-    swarm: SwarmData, copied: t.Iterable[DataItem], excludes: t.Mapping[tuple[str, LocalData], list[str]]
+    swarm: SwarmData,
+    copied: t.Iterable[DataItem],
+    excludes: t.Mapping[tuple[str, LocalData], list[str]],
+    dumped: t.Container[str],
 ) -> t.Iterator[HiddenVolume]:
-    """The anonymous volumes that hide a part of the items whose files are `copied`, or have a database around one.
+    """Yield the anonymous volumes that hide a part of the `copied` items, or have a database that is not `dumped`.
 
-    Other content around a mount is usual: WordPress unpacks its program into the volume above wp-content at each start.
+    Other content is usual: WordPress unpacks its program into the volume above wp-content at each start.
     """
     services = {service.facts.id: service for service in swarm.services.values()}
     uses = {(item.node.id, use.service, use.target): (item, use) for item in copied for use in item.uses}
@@ -44,18 +46,11 @@ def find_hidden_volumes(
             targets = PathIndex((posixpath.normpath(mount["Target"]), mount["Target"]) for mount in service.mounts)
             outer = max(targets.above(hidden.target), key=len, default="")
             if (node_id, service.name, outer) not in uses:
-                is_above = any(
-                    (node_id, service.name, inner) in uses for inner in _targets_below(service, hidden.target)
-                )
-                if is_above and hidden.has_database:
-                    yield HiddenVolume(service.name, node_id, hidden.target, hidden.size, is_above=True)
+                if hidden.has_database and service.name not in dumped:
+                    yield HiddenVolume(service.name, node_id, hidden.target, hidden.size, is_below_copy=False)
                 continue
             item, use = uses[node_id, service.name, outer]
             inside = posixpath.join(use.subpath, posixpath.relpath(hidden.target, outer))
             is_excluded = f"{inside}/*" in Excludes(excludes[item.key])
             if not is_excluded:
-                yield HiddenVolume(service.name, node_id, hidden.target, hidden.size)
-
-
-def _targets_below(service: Service, directory: str) -> list[str]:
-    return [mount["Target"] for mount in service.mounts if mount["Target"].startswith(f"{directory}/")]
+                yield HiddenVolume(service.name, node_id, hidden.target, hidden.size, is_below_copy=True)

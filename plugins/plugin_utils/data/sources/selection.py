@@ -23,7 +23,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Use
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.exclusion import Exclusion
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.groups import BackupGroup, NodeGroups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.hidden_volumes import (
@@ -46,7 +45,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_d
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 
 _DELETED = "its directory was deleted"
-_NEEDS_BIND_MOUNTS = "bind mounts need swarm_data_bind_mounts=true, or their path in swarm_data_select"
 
 
 class DataSelection:
@@ -81,9 +79,6 @@ class DataSelection:
             for name, settings in self.settings.items()
             if settings.note and self.is_service_selected(name)
         ]
-        for item in self.unprotected_bind_mounts:  # the readiness covers those of working services
-            if not any(swarm.services[use.service].is_working for use in item.writers):
-                self.notes.append(_unprotected_note(item))
         self.notes += [
             _deleted_note(item) for item in swarm.items if item.is_deleted and self._why_unwanted(item) == _DELETED
         ]
@@ -107,7 +102,7 @@ class DataSelection:
             selector.selects_service(names) for selector in self.selectors
         )
 
-    def _is_named(self, item: DataItem) -> bool:
+    def is_named(self, item: DataItem) -> bool:
         """Whether the user has named this very volume or path."""
         by_label = any(self._matching_patterns(item, use) for use in item.uses)
         return by_label or any(selector.names_data(item.data) for selector in self.selectors)
@@ -183,7 +178,7 @@ class DataSelection:
             return f"{item.obstacle}. Give its exact name in swarm_data_select to back it up"
         if item.obstacle:
             return item.obstacle
-        if self._is_named(item):
+        if self.is_named(item):
             return ""
         if item.is_expendable:
             return "read-only, or declared as shared or not needed. Name it in swarm_data_select to back it up"
@@ -192,7 +187,7 @@ class DataSelection:
         if item.is_deleted and not item.uses and not item.containers:
             return _DELETED
         if item.data.kind != "volume" and not self._site.swarm_data_bind_mounts:
-            return _NEEDS_BIND_MOUNTS
+            return "swarm_data_bind_mounts is false"
         return ""
 
     def selects_mount(self, service: Service, mount: Json, data: LocalData | None = None) -> bool:
@@ -212,32 +207,17 @@ class DataSelection:
     def wanted(self) -> list[DataItem]:
         return [item for item in self.swarm.items if not self._why_unwanted(item)]
 
-    @property
-    def unprotected_bind_mounts(self) -> list[DataItem]:
-        """The paths that services write to, and that `all` leaves out."""
-        if not any(selector.is_all for selector in self.selectors):
-            return []
-        copied = {}
-        for node_id, items in _by_node(self.wanted).items():
-            copied[node_id] = PathIndex((wanted.path, wanted) for wanted in items)
-        found = []
-        for item in self.swarm.items:
-            if item.writers and self.why_skipped(item) == _NEEDS_BIND_MOUNTS:
-                near = copied[item.node.id].overlapping(item.path) if item.node.id in copied else []
-                if not any(f"{item.path}/".startswith(f"{outer.path}/") for outer in near):
-                    found.append(item)
-        return found
-
     @functools.cached_property
     def hidden_volumes(self) -> list[HiddenVolume]:
-        """The anonymous volumes with content below selected mounts, unless they are dumped, excluded or disposable."""
+        """The anonymous volumes with data that a user would expect in the backup."""
         items = {item.key: item for item in self.wanted}
         copied = []
         for node_id, groups in self.groups.items():
             for group in groups:
                 if group.method != "dump":
                     copied += [items[node_id, data] for data in group.data]
-        return list(find_hidden_volumes(self.swarm, copied, self.excludes))
+        dumped = {name for name, settings in self.settings.items() if settings.method == "dump"}
+        return list(find_hidden_volumes(self.swarm, copied, self.excludes, dumped))
 
     def _unlocated_mounts(self) -> t.Iterator[tuple[Service, Json]]:
         """The selected mounts of services that have not run, for which no node has reported data."""
@@ -271,7 +251,7 @@ class DataSelection:
                 continue
             reason = self.why_skipped(item)
             is_in_use = any(use.slots for use in item.uses) and not item.is_expendable
-            if reason and (is_in_use or self._is_in_scope(item) or self._is_named(item)):
+            if reason and (is_in_use or self._is_in_scope(item) or self.is_named(item)):
                 users = sorted({use.service for use in item.uses}) or item.containers
                 lines.append(f"{item}{' (' + ', '.join(users) + ')' if users else ''}: {reason}")
         for service, mount in self._unlocated_mounts():
@@ -286,7 +266,7 @@ class DataSelection:
         It may contain other files too.
         """
         for item in self.swarm.items:
-            if item.obstacle == PRIVATE and self._is_named(item):
+            if item.obstacle == PRIVATE and self.is_named(item):
                 yield f"Could not back up {item}: {PRIVATE}. Select only other paths, or move swarm_backup_directory."
 
     def _failed_searches(self) -> t.Iterator[str]:
@@ -387,14 +367,6 @@ def _deleted_note(item: DataItem) -> str:
     return (
         f"The {item} was left out: {_DELETED}, and no service mounts it. If you no longer need it, remove it "
         f"there: docker volume rm {item.data.source}"
-    )
-
-
-def _unprotected_note(item: DataItem) -> str:
-    writers = ", ".join(sorted({use.service for use in item.writers}))
-    return (
-        f"The {item}, to which {writers} can write, is not backed up. In the inventory, set swarm_data_bind_mounts=true, "
-        "or list the path in swarm_data_select or swarm_disposable_volumes"
     )
 
 

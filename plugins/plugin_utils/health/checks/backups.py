@@ -14,6 +14,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives impo
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.health import HealthOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.advice import newest_of
 
 _BACK_UP = "ansible-playbook quorate.swarm.backup"
@@ -51,8 +53,16 @@ def check_replaced_swarm(context: Context) -> Findings:
     yield Finding("swarm_replaced", "info" if is_adopted else "warning", what, host, remedy=remedy)
 
 
+def archive_hours(play: Play) -> float:
+    """Return the age limit for a swarm's newest archive, or 0. By default it has one if it is set up for backups."""
+    options = play.options_for(HealthOptions)
+    if options.backup_hours is not None:
+        return options.backup_hours
+    return options.data_hours if play.is_set("swarm_copies") or play.is_set("swarm_data_repository") else 0
+
+
 def check_archives(context: Context) -> Findings:
-    limit = context.options.backup_hours
+    limit = archive_hours(context.play)
     now = context.play.now
     if not limit:
         return
@@ -76,4 +86,4 @@ def check_age(created: str, place: str, playbook: str, *, limit: float, now: flo
     if limit and age > limit:
         what = f"the newest valid archive is {age:.1f} hours old ({place}); the limit is {limit:g} hours"
         remedy = f"Find out why no backup has run since, and make one: ansible-playbook quorate.swarm.{playbook}"
-        yield Finding("backup_old", "warning", what, remedy=remedy)
+        yield Finding("backup_old", "error", what, remedy=remedy)

@@ -9,7 +9,6 @@ import collections
 import shlex
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import MissingData
@@ -17,8 +16,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import expiry_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RECOVERY_GAP, Readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import gap_remedy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import DataHealth, VolumeHealth
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.accepted_findings import AcceptedFindings
@@ -33,7 +32,7 @@ def check_repository(data: DataHealth) -> Findings:
     if data.newest_failures:
         what = f"the newest recovery point, {data.newest_point}, is incomplete: {abridged(data.newest_failures, separator=' ')}"
         remedy = f"Correct that, and back up again: {_BACK_UP}"
-        yield Finding("recovery_point_incomplete", "warning", what.rstrip("."), remedy=remedy)
+        yield Finding("recovery_point_incomplete", "error", what.rstrip("."), remedy=remedy)
 
 
 def check_readiness(readiness: Readiness, *, is_required: bool) -> Findings:
@@ -43,7 +42,9 @@ def check_readiness(readiness: Readiness, *, is_required: bool) -> Findings:
     for service in readiness.services:
         for gap in service.alarms:
             what = f"after the loss of all hosts, the service {service.effect_of(gap)}: {gap.problem}"
-            yield Finding(RECOVERY_GAP, "error" if is_required else "warning", what, service.name, remedy=gap.remedy)
+            yield Finding(
+                RECOVERY_GAP, "error" if is_required else "warning", what, service.name, remedy=gap_remedy(service, gap)
+            )
 
 
 def _unaccepted(kind: str, volumes: t.Iterable[VolumeHealth], accepted: AcceptedFindings) -> t.Iterator[VolumeHealth]:
@@ -56,8 +57,13 @@ def _unaccepted(kind: str, volumes: t.Iterable[VolumeHealth], accepted: Accepted
 def check_backups(data: DataHealth, accepted: AcceptedFindings, hours: float, now: float) -> Findings:
     selected = [volume for volume in data.volumes if not (volume.skipped or volume.is_optional or data.problem)]
     missing = [volume for volume in _unaccepted("data_backup_missing", selected, accepted) if not volume.backup]
-    if missing:
-        what = f"there is no backup of {_names(missing)}"
+    # The next backup is due within the limit, so new data is in no more danger than the latest changes of other data.
+    new = [volume for volume in missing if data.newest_point and _is_new(volume, hours, now)]
+    if overdue := [volume for volume in missing if volume not in new]:
+        what = f"there is no backup of {_names(overdue)}"
+        yield Finding("data_backup_missing", "error", what, remedy=f"Back up the data: {_BACK_UP}")
+    elif new:
+        what = f"there is no backup yet of the new {_names(new)}"
         yield Finding("data_backup_missing", "warning", what, remedy=f"Back up the data: {_BACK_UP}")
     watched = _unaccepted("data_backup_old", selected, accepted)
     ages = [((now - moment(volume.backup.time)) / 3600, volume) for volume in watched if volume.backup]
@@ -65,7 +71,11 @@ def check_backups(data: DataHealth, accepted: AcceptedFindings, hours: float, no
     if old:
         what = f"the last backup is older than {hours:g} hours for {abridged(old)}"
         remedy = f"Find out why no backup has run since, and make one: {_BACK_UP}"
-        yield Finding("data_backup_old", "warning", what, remedy=remedy)
+        yield Finding("data_backup_old", "error", what, remedy=remedy)
+
+
+def _is_new(volume: VolumeHealth, hours: float, now: float) -> bool:
+    return bool(volume.since) and (not hours or now - moment(volume.since) <= hours * 3600)
 
 
 def check_verifications(data: DataHealth, accepted: AcceptedFindings, manager: str) -> Findings:
@@ -125,27 +135,11 @@ def check_kept_copies(backups: SwarmBackups) -> Findings:
         yield Finding("data_copy_kept", "info", what, remedy=f"{remedy} with -v")
 
 
-def check_selection(data: DataHealth, accepted: AcceptedFindings, unprotected: t.Sequence[DataItem]) -> Findings:
-    """Report data that is not backed up.
-
-    `unprotected` are the bind mounts that `all` leaves out, although its user expects everything to be backed up.
-    """
-    by_service = collections.defaultdict(list)
-    for item in unprotected:
-        for name in {use.service for use in item.writers}:
-            by_service[name].append(str(item))
-    for name, items in sorted(by_service.items()):
-        what = f"the service can write to data that is not backed up: {abridged(items)}"
-        remedy = "In the inventory, set swarm_data_bind_mounts to true, or list the path in swarm_data_select or swarm_disposable_volumes"
-        yield Finding("bind_mount_not_selected", "warning", what, name, remedy=remedy)
-    named = {(item.node.id, item.data.source) for item in unprotected}
+def check_selection(data: DataHealth, accepted: AcceptedFindings) -> Findings:
+    """Report the data in use that the user's selection leaves out."""
     volumes = _unaccepted("data_not_selected", data.volumes, accepted)
-    overlooked = [volume for volume in volumes if volume.is_overlooked and (volume.node_id, volume.source) not in named]
-    if overlooked:
-        remedy = (
-            f"Select it with swarm_data_select or the service label {BACKUP}=true (bind mounts also need "
-            "swarm_data_bind_mounts=true), or list it in swarm_disposable_volumes"
-        )
+    if overlooked := [volume for volume in volumes if volume.is_overlooked]:
+        remedy = "Add it to swarm_data_select, or list it in swarm_disposable_volumes"
         yield Finding("data_not_selected", "info", f"data in use is not backed up: {_names(overlooked)}", remedy=remedy)
 
 

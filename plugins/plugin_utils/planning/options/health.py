@@ -20,7 +20,7 @@ class HealthOptions:
     snapshot_size: int = 268435456
     clock_skew: float = 10
     backup_level: t.Literal["manifest", "files"] = "manifest"
-    backup_hours: float = 0
+    backup_hours: float | None = None
     data_hours: float = 26
     archives_on: str = ""
     fail_on: t.Literal["error", "warning", "never"] = "error"

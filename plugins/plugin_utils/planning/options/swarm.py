@@ -45,9 +45,9 @@ class SwarmOptions:
     swarm_data_allow_new_repository: bool = False
     swarm_data_use_copy: str = ""
     swarm_secrets_kept_in: t.Any = ""
-    swarm_data_select: list[str] = dataclasses.field(default_factory=list)
-    swarm_require_readiness: bool = False
-    swarm_data_bind_mounts: bool = False
+    swarm_data_select: list[str] = dataclasses.field(default_factory=lambda: ["all"])
+    swarm_require_readiness: bool = True
+    swarm_data_bind_mounts: bool = True
     swarm_data_exclude: list[str] = dataclasses.field(default_factory=list)
     swarm_data_images: list[str] = dataclasses.field(default_factory=list)
     swarm_data_services: dict[str, t.Any] = dataclasses.field(default_factory=dict)

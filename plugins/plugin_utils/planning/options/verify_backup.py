@@ -14,6 +14,6 @@ class VerifyBackupOptions:
     newest: int = 0
     level: t.Literal["manifest", "files", "raft", "boot"] = "raft"
     at: str = ""
-    data: bool = False
+    data: bool | None = None
     data_select: list[str] = dataclasses.field(default_factory=list)
-    read_parts: int = 0
+    read_parts: int | None = None

@@ -388,13 +388,18 @@ FINDINGS: dict[str, tuple[Infos, dict[str, Any], list[tuple[str, str, str]]]] = 
         {"backup_hours": 24, "task_results": found(archive("2026-01-30T23:00:00Z", good=False))},
         [("backup_missing", "error", "blue")],
     ),
+    "no backup, although copies are set up": (
+        healthy(),
+        {"swarm_copies": ["/srv/copies"]},
+        [("backup_missing", "error", "blue")],
+    ),
     "old backup": (
         healthy(),
         {
             "backup_hours": 24,
             "task_results": found(archive("2026-01-29T23:59:59Z"), archive("2026-01-30T23:00:00Z", good=False)),
         },
-        [("backup_old", "warning", "blue")],
+        [("backup_old", "error", "blue")],
     ),
     "backups of a clock that was ahead": (
         healthy(),
@@ -402,7 +407,7 @@ FINDINGS: dict[str, tuple[Infos, dict[str, Any], list[tuple[str, str, str]]]] = 
             "backup_hours": 24,
             "task_results": found(archive("2031-01-01T00:00:00Z"), archive("2026-01-29T23:59:59Z")),
         },
-        [("backup_from_future", "warning", "blue"), ("backup_old", "warning", "blue")],
+        [("backup_old", "error", "blue"), ("backup_from_future", "warning", "blue")],
     ),
     "nothing but backups of a clock that was ahead": (
         healthy(),
@@ -1014,3 +1019,16 @@ def test_the_statistic_counts_nodes_and_services():
     ]
     assert (swarm["nodes"], swarm["services"], swarm["services_below"]) == ({"ready": 4}, 1, 0)
     assert swarm["hosts"] == ["m1", "m2", "m3"]
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {},
+        {"swarm_data_repository": "/srv/data", "backup_hours": 0},
+        {"swarm_copies": ["/srv/copies"], "data_hours": 170},
+    ],
+    ids=["not set up for backups", "no limit", "weekly backups"],
+)
+def test_an_archive_of_last_week_is_not_always_too_old(options):
+    assert judge(healthy(), task_results=found(archive("2026-01-25T00:00:00Z")), **options)["worst"] is None

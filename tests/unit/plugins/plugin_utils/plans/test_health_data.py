@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw, SavedImage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import BackupStatus, SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding
@@ -20,10 +21,13 @@ from ansible_collections.quorate.swarm.tests.unit.recovery_points import POINT, 
 from ansible_collections.quorate.swarm.tests.unit.workloads import database, running, with_workloads
 
 BACKED_UP = point(copy("data", use()))
+READY = Readiness("blue", POINT)
 HEALTHY = {"cluster_id": "blue", "host": "m1", "summary": "swarm blue: healthy; leader m1"}
 
 
-def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), earlier=(), mounts=(), **options):
+def judged(
+    *points, verified=(), status=None, hours=1, labels=None, volumes=(), earlier=(), mounts=(), copies=(), **options
+):
     """The health of a swarm whose service db has the volume data on m1, some hours after the backup."""
     service = database()
     service["Spec"]["Labels"] = {"quorate.swarm.backup": "true"} if labels is None else labels
@@ -32,7 +36,10 @@ def judged(*points, verified=(), status=None, hours=1, labels=None, volumes=(), 
     described = {"id": service["ID"], "image": "db:1", "replicas": [{"slot": 1, "node_id": "id-m1", "task": "task"}]}
     for host, info in infos.items():
         info["data"] = {"services": [described], "volumes": [{"name": "data"}, *volumes] if host == "m1" else []}
-    status = status or encode(BackupStatus({"blue": SwarmBackups(list(points), list(verified))}))
+    infos["m1"]["data"]["storage"] = {"hostname": "m1", "copies": list(copies)}
+    status = status or encode(
+        BackupStatus({"blue": SwarmBackups(list(points), list(verified), readiness=READY if points else None)})
+    )
     task_results = {
         "result": {"m1": {"swarms": [{**HEALTHY, "findings": list(earlier)}]}},
         "repositories": {"m1": {"steps": {"m1": ["blue"]}}},
@@ -56,7 +63,11 @@ def verification(result, node="id-m1", time="2026-01-31T02:30:00Z"):
 
 
 def page_rows(result):
-    page = report.plan(play({"m1": {}}, task_results={"health_result": {"m1": encode(result)}})).pages[0].page
+    page = (
+        report.plan(play({"m1": {}}, task_results={"health_result": {"m1": encode(result)}}, directory="/srv/www"))
+        .pages[0]
+        .page
+    )
     (section,) = (each for each in page.cards[0].sections if each.title == "Application data")
     return [[cell.text for cell in row] for row in section.tables[0].rows]
 
@@ -78,15 +89,32 @@ def test_a_recent_backup_is_shown_everywhere():
 
 def test_selected_data_without_a_backup():
     result = judged()
-    assert findings(result) == [("data_backup_missing", "warning")]
-    assert (result.worst, result.swarms[0].summary) == ("warning", "swarm blue: 1 warning; leader m1")
+    assert findings(result) == [("recovery_gap", "error"), ("data_backup_missing", "error")]
+    assert (result.worst, result.swarms[0].summary) == ("error", "swarm blue: 2 errors; leader m1")
     assert page_rows(result) == [["m1", "data", "db", "✕ none", "none", ""]]
-    assert judged(swarm_accepted_findings=["data_backup_missing"]).worst is None
+    assert judged(swarm_accepted_findings=["data_backup_missing"], swarm_require_readiness=False).worst is None
+
+
+@pytest.mark.parametrize(
+    ("state", "points", "severity"),
+    [
+        ({"created": moment("2026-01-31T02:30:00Z")}, [BACKED_UP], "warning"),
+        ({"is_empty": True, "created": moment("2026-01-01T00:00:00Z")}, [BACKED_UP], "warning"),
+        ({"created": moment("2026-01-30T00:30:00Z")}, [BACKED_UP], "error"),
+        ({}, [BACKED_UP], "error"),
+        ({"created": moment("2026-01-31T02:30:00Z")}, [], "error"),
+    ],
+    ids=["new", "empty", "overdue", "of unknown age", "no backup has ever run"],
+)
+def test_new_data_has_until_the_next_backup(state, points, severity):
+    copies = [{"kind": "volume", "source": "fresh", **state, "created": int(state.get("created", 0))}]
+    result = judged(*points, volumes=[{"name": "fresh"}], copies=copies)
+    assert dict(findings(result))["data_backup_missing"] == severity
 
 
 @pytest.mark.parametrize(("hours", "limit", "is_old"), [(25, 26, False), (27, 26, True), (999, 0, False)])
 def test_the_age_limit(hours, limit, is_old):
-    assert findings(judged(BACKED_UP, hours=hours, data_hours=limit)) == [("data_backup_old", "warning")] * is_old
+    assert findings(judged(BACKED_UP, hours=hours, data_hours=limit)) == [("data_backup_old", "error")] * is_old
 
 
 def test_a_copy_follows_its_host_name_across_a_restore():
@@ -105,7 +133,7 @@ def test_the_command_that_verifies_again_names_a_host_of_the_inventory():
 @pytest.mark.parametrize(("node", "hostname"), [("former", "w9"), ("id-m2", "m1")])
 def test_the_copy_of_another_node_does_not_count(node, hostname):
     other = point(copy("data", use(), node=node), hostnames={node: hostname})
-    assert findings(judged(other)) == [("data_lost", "error"), ("data_backup_missing", "warning")]
+    assert findings(judged(other)) == [("data_lost", "error"), ("data_backup_missing", "error")]
 
 
 def test_a_service_that_has_lost_its_data_is_not_pinned_to_the_empty_volume():
@@ -115,12 +143,12 @@ def test_a_service_that_has_lost_its_data_is_not_pinned_to_the_empty_volume():
     assert [name for kind, name in found if kind == "service_unpinned"] == ["wiki"]
     assert "w9" in found["data_lost", "db"].what
     assert "restore_data -e restore_data=service/db" in found["data_lost", "db"].remedy
-    assert "data_lost" not in dict(findings(judged(lost, labels={})))
+    assert "data_lost" not in dict(findings(judged(lost, labels={}, swarm_data_select=[])))
 
 
 def test_what_an_incomplete_point_lacks_comes_from_the_complete_one():
     result = judged(point(identifier="20260131T023000Z", failures=["The dump failed."]), BACKED_UP)
-    assert findings(result) == [("recovery_point_incomplete", "warning")]
+    assert findings(result) == [("recovery_point_incomplete", "error")]
     assert "The dump failed" in result.swarms[0].findings[0].what
     assert result.swarms[0].data.volumes[0].backup.point == POINT
 
@@ -144,15 +172,15 @@ def test_an_unreadable_repository_leaves_the_backups_unknown():
     ],
 )
 def test_data_in_use_that_is_not_selected(options, is_found):
-    assert findings(judged(BACKED_UP, **options)) == [("data_not_selected", "info")] * is_found
+    assert findings(judged(BACKED_UP, swarm_data_select=[], **options)) == [("data_not_selected", "info")] * is_found
 
 
 def test_an_invalid_selection_is_a_finding():
-    assert findings(judged(BACKED_UP, swarm_data_select=["secret/key"])) == [("data_unchecked", "warning")]
+    assert findings(judged(BACKED_UP, swarm_data_select=["secret/key"])) == [("data_unchecked", "error")]
 
 
 def status_of(**more):
-    return encode(BackupStatus({"blue": SwarmBackups([BACKED_UP], [], **more)}))
+    return encode(BackupStatus({"blue": SwarmBackups([BACKED_UP], [], readiness=READY, **more)}))
 
 
 def earlier_error(kind, what="", subject="blue"):
@@ -201,12 +229,12 @@ def test_a_copy_that_release_1_2_0_marked_as_shrunk_is_no_finding():
 @pytest.mark.parametrize(
     ("options", "expected"),
     [
-        ({"swarm_data_select": ["all"]}, [("bind_mount_not_selected", "warning")]),
-        ({"swarm_data_select": ["all"], "swarm_disposable_volumes": ["/srv/uploads"]}, []),
-        ({}, [("data_not_selected", "info")]),
+        ({}, [("data_backup_missing", "error")]),
+        ({"swarm_disposable_volumes": ["/srv/uploads"]}, []),
+        ({"swarm_data_bind_mounts": False}, [("data_not_selected", "info")]),
     ],
 )
-def test_a_writable_bind_mount_that_all_leaves_out_is_a_warning(options, expected):
+def test_a_writable_bind_mount_needs_a_backup(options, expected):
     mount = {"Type": "bind", "Source": "/srv/uploads", "Target": "/uploads"}
     assert findings(judged(BACKED_UP, mounts=[mount], **options)) == expected
 

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import RecoveryGap, ServiceReadiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
@@ -19,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verificat
     Verified,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.forecast import forecast
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import gap_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import gap_remedy, gap_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence
 from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
@@ -148,8 +149,9 @@ def test_a_system_path_that_a_new_host_may_lack_is_a_dependency(swarm, path):
 @pytest.mark.parametrize("is_read_only", [False, True])
 def test_the_remedy_for_a_disposable_path_does_not_store_it(swarm, is_read_only):
     swarm.apps["db"] = app("db", "db", mount("/srv/keys", "/keys", ReadOnly=is_read_only))
-    (gap,) = swarm.back_up(swarm_disposable_volumes=["/srv/keys"]).readiness.services[0].gaps
-    (entry,) = (word for word in gap.remedy.split() if word.startswith("recovery_gap:"))
+    service = swarm.back_up(swarm_disposable_volumes=["/srv/keys"]).readiness.services[0]
+    (gap,) = service.gaps
+    (entry,) = (word for word in gap_remedy(service, gap).split() if word.startswith("recovery_gap:"))
     assert not night(swarm, swarm_disposable_volumes=["/srv/keys"], swarm_accepted_findings=[entry])["db"][1]
 
 
@@ -236,3 +238,14 @@ def test_older_data_is_not_given_as_the_reason_why_a_service_will_not_return():
         "shop would get older data: volume db comes from an older point",
         "shop will not return: no point has its image",
     ]
+
+
+@pytest.mark.parametrize("path", ["/srv/my files, [old]", "/srv/it's*", "/srv/fotos-für-alle"])
+def test_the_printed_entry_accepts_one_gap_and_no_other(swarm, path):
+    swarm.apps["db"] = app("db", "db", mount(path, "/a", ReadOnly=True), mount("/srv/keys", "/b", ReadOnly=True))
+    disposable = {"swarm_disposable_volumes": ["/srv"]}
+    readiness = swarm.back_up(**disposable).readiness
+    service = readiness.services[0]
+    (entry,) = (service.entry_accepting(gap) for gap in service.gaps if gap.subject == path)
+    typed = parse_list(f"even_managers,{entry}", names=True)
+    assert [gap.subject for gap in readiness.accepting(typed).services[0].alarms] == ["/srv/keys"]

@@ -103,11 +103,11 @@ def test_a_registry_without_a_volume_has_a_gap_of_its_own(environment, has_conte
     ("anonymous", "target", "has_database", "outcome"),
     [
         ("/var/lib/mysql", "/var/lib/mysql/data", True, "will not return"),
-        ("/var/lib/mysql", "/var/lib/mysql-files", True, "returns"),
+        ("/var/lib/mysql", "/var/lib/mysql-files", True, "will not return"),
         ("/var/www/html", "/var/www/html/wp-content", False, "returns"),
     ],
 )
-def test_an_anonymous_volume_above_a_mount(anonymous, target, has_database, outcome):
+def test_an_anonymous_volume_above_or_beside_a_mount(anonymous, target, has_database, outcome):
     facts = {"anonymous_mounts": [AnonymousMount("id-db", "a" * 64, anonymous, 7, has_database)]}
     assert night(app("db", mount("files", target)), facts=facts)[0]["db"].outcome == outcome
 
@@ -154,12 +154,11 @@ def test_a_running_service_without_files_gets_a_warning_and_no_gap(service, acce
     assert not services["db"].gaps
 
 
-def test_a_script_does_not_hide_an_empty_copy_beside_an_anonymous_database():
+def test_a_mount_at_a_misspelt_path_does_not_hide_an_anonymous_database():
     database = app("db", mount("rows", "/var/lib/postgres/data"), mount("/srv/init.sql", "/init.sql"))
     facts = {"anonymous_mounts": [AnonymousMount("id-db", "a" * 64, "/var/lib/postgresql/data", 7, True)]}
-    (note,) = night(database, facts=facts, empty=["rows"])[1]
-    assert "anonymous volume at /var/lib/postgresql/data" in note
-    assert not night(database, facts=facts)[1]
+    (gap,) = night(database, facts=facts, empty=["rows"])[0]["db"].alarms
+    assert "anonymous volume at /var/lib/postgresql/data" in gap.problem
 
 
 @pytest.mark.parametrize(

@@ -16,6 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selecti
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, data_play, mount, swarm_of
 
 COMMANDS = {"dump": "out", "restore": "in"}
+LABELLED_VOLUMES = {"swarm_data_select": [], "swarm_data_bind_mounts": False}
 
 
 def select(*apps, **more):
@@ -46,9 +47,30 @@ def groups(selection, node="w1"):
 )
 def test_what_is_selected(label, options, expected):
     shop = app("shop_db", "shop_db", "shop_logs", "/srv/files", stack="shop", backup=label)
-    found = select(shop, app("wiki", "wiki"), volumes={"w1": ["shop_db", "shop_logs", "wiki", "unused"]}, **options)
+    found = select(
+        shop,
+        app("wiki", "wiki"),
+        volumes={"w1": ["shop_db", "shop_logs", "wiki", "unused"]},
+        **{**LABELLED_VOLUMES, **options},
+    )
     assert [each.data.source for each in found.wanted] == expected
     assert found.failures == []
+
+
+@pytest.mark.parametrize(
+    ("label", "options", "expected"),
+    [
+        (None, {}, ["shop_db", "shop_logs", "wiki", "unused", "/srv/files"]),
+        ("true", {}, ["shop_db", "shop_logs", "wiki", "unused", "/srv/files"]),
+        ("db", {}, ["shop_db", "shop_logs", "wiki", "unused", "/srv/files"]),
+        ("false", {}, ["wiki", "unused"]),
+        (None, {"swarm_data_select": ["stack/shop"]}, ["shop_db", "shop_logs", "/srv/files"]),
+    ],
+)
+def test_everything_is_selected_unless_the_user_says_otherwise(label, options, expected):
+    shop = app("shop_db", "shop_db", "shop_logs", "/srv/files", stack="shop", backup=label)
+    found = select(shop, app("wiki", "wiki"), volumes={"w1": ["shop_db", "shop_logs", "wiki", "unused"]}, **options)
+    assert [item.data.source for item in found.wanted] == expected
 
 
 def test_what_is_left_out_is_listed():
@@ -58,13 +80,14 @@ def test_what_is_left_out_is_listed():
         VolumeInfo("b" * 64, "anonymous volume"),
         "wiki",
     ]
-    found = select(app("db", "nas", "/srv/files", backup="true"), app("wiki", "wiki"), volumes={"w1": volumes})
+    found = select(
+        app("db", "nas", "/srv/files", backup="true"), app("wiki", "wiki"), volumes={"w1": volumes}, **LABELLED_VOLUMES
+    )
     assert found.skipped == [
         "volume nas on w1 (db): network volume",
         f"volume {'a' * 64} on w1 (db.1.task): anonymous volume",
         "volume wiki on w1 (wiki): not selected",
-        "bind mount /srv/files on w1 (db): bind mounts need swarm_data_bind_mounts=true, or their path in "
-        "swarm_data_select",
+        "bind mount /srv/files on w1 (db): swarm_data_bind_mounts is false",
     ]
 
 
@@ -75,7 +98,7 @@ def test_a_label_that_names_no_mount_fails():
 
 def test_wrong_settings_fail_only_for_selected_services():
     apps = app("db", "db", backup="true", method="stop"), app("wiki", "wiki", method="stop")
-    found = select(*apps, volumes={"w1": ["db", "wiki"]})
+    found = select(*apps, volumes={"w1": ["db", "wiki"]}, **LABELLED_VOLUMES)
     assert len(found.failures) == 1 and "service db" in found.failures[0]
     assert groups(found) == [("pause", ["db"])]
 
@@ -208,7 +231,9 @@ DB = app("db", "site", backup="true", **COMMANDS)
     ],
 )
 def test_a_dump_does_not_stand_for_files_that_it_may_lack(apps, facts, reason):
-    found = select(*apps, volumes={"w1": [VolumeInfo("site", path="/srv/site")]}, facts={"w1": facts})
+    found = select(
+        *apps, volumes={"w1": [VolumeInfo("site", path="/srv/site")]}, facts={"w1": facts}, **LABELLED_VOLUMES
+    )
     assert (groups(found), found.failures) == ([("pause", ["site"])], [])
     assert reason in found.notes[0]
 
@@ -217,7 +242,7 @@ def test_a_dump_does_not_stand_for_files_that_it_may_lack(apps, facts, reason):
     ("other", "rest"),
     [
         (app("web", mount("site", ReadOnly=True)), []),
-        (app("web", "/srv/site2"), []),
+        (app("web", "/srv/site2"), [("pause", ["/srv/site2"])]),
         (app("web", "/srv", backup="/srv", method="live"), [("live", ["/srv"])]),
         (app("web", "/srv/site/uploads", backup="/srv/site/uploads"), [("pause", ["/srv/site/uploads"])]),
     ],
@@ -261,6 +286,6 @@ def test_every_selected_file_has_one_authoritative_copy(seed):
 @pytest.mark.parametrize("settings", [{"recipe": "postgresql"}, {"backup": "true", **COMMANDS}])
 @pytest.mark.parametrize("mounts", [[], ["/srv/db"]])
 def test_a_database_that_would_not_be_backed_up_fails(settings, mounts):
-    (failure,) = select(app("db", *mounts, **settings)).failures
+    (failure,) = select(app("db", *mounts, **settings), swarm_data_bind_mounts=False).failures
     assert failure.startswith("Service db has a dump or a recipe, but none of its mounts is backed up.")
-    assert select(app("db", "/srv/db", **settings), swarm_data_bind_mounts=True).failures == []
+    assert select(app("db", "/srv/db", **settings)).failures == []

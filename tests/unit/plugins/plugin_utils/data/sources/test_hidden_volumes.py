@@ -34,5 +34,23 @@ def test_an_anonymous_volume_hides_a_part_of_a_copy(target, labels, disposable, 
         swarm_data_select=["all"],
         swarm_disposable_volumes=disposable,
     )
-    expected = [HiddenVolume("db", "id-w1", "/data/configdb", 7)] if is_hidden else []
+    expected = [HiddenVolume("db", "id-w1", "/data/configdb", 7, is_below_copy=True)] if is_hidden else []
+    assert DataSelection(swarm_of(play), play.shared).hidden_volumes == expected
+
+
+@pytest.mark.parametrize(
+    ("mounts", "labels", "options", "has_database", "is_hidden"),
+    [
+        ([], {}, {}, True, True),
+        ([], {}, {"swarm_data_select": ["stack/other"]}, True, True),
+        ([mount("files", "/var/lib")], {"backup": "false"}, {}, True, True),
+        ([], {}, {}, False, False),
+        ([], {}, {"swarm_disposable_volumes": ["db:/var/lib/mysql"]}, True, False),
+        ([mount("files", "/var/lib")], {"dump": "out", "restore": "in"}, {}, True, False),
+    ],
+)
+def test_a_database_in_an_anonymous_volume(mounts, labels, options, has_database, is_hidden):
+    facts = {"anonymous_mounts": [AnonymousMount("id-db", "a" * 64, "/var/lib/mysql", 7, has_database)]}
+    play = data_play(app("db", *mounts, **labels), volumes={"w1": ["files"]}, facts={"w1": facts}, **options)
+    expected = [HiddenVolume("db", "id-w1", "/var/lib/mysql", 7, is_below_copy=False)] if is_hidden else []
     assert DataSelection(swarm_of(play), play.shared).hidden_volumes == expected

@@ -111,7 +111,7 @@ def test_another_node_reads_it_in_place_of_a_silent_one():
 
 
 def test_health_finds_its_backup_after_its_task_has_moved():
-    volumes = volumes_of(selected(app("web", "media", on=["w2"])), SwarmBackups([point_of(COPY)], []))
+    volumes = volumes_of(selected(app("web", "media", on=["w2"])), SwarmBackups([point_of(COPY)], []), 0)
     assert [(each.hostname, bool(each.backup)) for each in volumes if not each.skipped] == [("w2", True)]
 
 

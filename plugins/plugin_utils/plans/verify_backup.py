@@ -27,6 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verificat
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import report_readiness
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints, ReadPart, RecordedResults
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import verifying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.subjects import Subjects
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.trials import VerifySteps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.verifying import (
     CopyVerdict,
@@ -55,6 +56,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import POINT_SOURCE
 
 PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
+#: The phases do not read these, because they may be in a vault.
+_ONLY_TESTED = ("swarm_archive_restic", "swarm_data_repository", "swarm_data_use_copy")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -104,7 +107,15 @@ class VerifyStats:
 
 
 @dataclasses.dataclass(kw_only=True)
+class SubjectsPlan(Plan):
+    points: bool  #: whether recovery points are read
+    parts: int  #: into which the repository is divided; 0 if none is read
+    listing: list[str]  #: the hosts that list archives
+
+
+@dataclasses.dataclass(kw_only=True)
 class VerifyPlan(Plan):
+    of_points: list[str] = dataclasses.field(default_factory=list)  #: the archives that come from recovery points
     steps: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: each host's archives, newest first
     data: dict[str, VerifySteps] = dataclasses.field(default_factory=dict)  #: by cluster ID, for every host
 
@@ -132,6 +143,24 @@ class VerifyReport(ReportWithMetrics):
     records: list[VerificationRecord] = dataclasses.field(default_factory=list)  #: to add to the repository
 
 
+@PLANNER.phase()
+def subjects(play: Play) -> SubjectsPlan:
+    """Decide whether to verify recovery points, archives or both."""
+    by_host = {host: _subjects_of(play.for_host(host)) for host in play.hosts}
+    return SubjectsPlan(
+        points=any(own.points for own in by_host.values()),
+        parts=next((own.parts for own in by_host.values() if own.points), 0),  # plan() requires that they agree
+        listing=[host for host, own in by_host.items() if own.listed_archives],
+    )
+
+
+def _subjects_of(play: Play) -> Subjects:
+    def value(name: str) -> t.Any:
+        return play.is_set(name) if name in _ONLY_TESTED else play.options.get(name.removeprefix("verify_backup_"))
+
+    return Subjects.of(value)
+
+
 @PLANNER.phase(required=["__verify_backup_points", "__verify_backup_listed"], compared=["repository"])
 def plan(play: Play) -> VerifyPlan:
     """Select the archives that each host verifies."""
@@ -139,19 +168,22 @@ def plan(play: Play) -> VerifyPlan:
     play.require_agreement(
         "verify_backup_data", "verify_backup_read_parts", "swarm_data_use_copy", "swarm_recovery_point"
     )
-    points = _point_verification(play)
-    if points:
+    decided = VerifyPlan()
+    if points := _point_verification(play):
         play.require_agreement("verify_backup_level", *POINT_SOURCE)
-        return _plan_points(play, points)
-    steps = {}
+        decided = _plan_points(play, points)
     for host in play.hosts:
-        own = play.adopt_settings([host], must_agree=False)
         listing = play.outcomes("listed", ArchiveListing).get(host)
-        if listing is None:  # it skipped the listing: an archive is named
-            steps[host] = [own.shared.swarm_archive]
+        decided.steps[host] = list(decided.of_points)
+        if points and listing is None:
+            continue
+        own = play.adopt_settings([host], must_agree=False)
+        if listing is None:
+            decided.steps[host].append(own.shared.swarm_archive)
         else:
-            steps[host] = _select(own.options_for(VerifyBackupOptions), own.shared.swarm_archive_on, host, listing)
-    return VerifyPlan(steps=steps)
+            options = own.options_for(VerifyBackupOptions)
+            decided.steps[host] += _select(options, own.shared.swarm_archive_on, host, listing)
+    return decided
 
 
 def _point_verification(play: Play) -> PointVerification | None:
@@ -166,7 +198,7 @@ def _plan_points(play: Play, points: PointVerification) -> VerifyPlan:
     if points.unmatched:
         cause = f"{', '.join(points.unmatched)} in verify_backup_data_select matches nothing in the recovery points"
         raise Refused("verify data", " ".join([f"{cause}.", *points.problems]), "Correct or remove it")
-    return VerifyPlan(steps={host: list(points.archives) for host in play.hosts}, data=points.steps())
+    return VerifyPlan(of_points=list(points.archives), data=points.steps())
 
 
 def _select(
@@ -226,7 +258,8 @@ def report(play: Play) -> VerifyReport:
     points = _point_verification(play)
     if points:
         results = [
-            dataclasses.replace(verification, path=points.archives[verification.path]) for verification in results
+            dataclasses.replace(verification, path=points.archives.get(verification.path, verification.path))
+            for verification in results
         ]
     title = headline(results, level) if results else "No archive was tested"
     lines = [detail(title)]
@@ -300,7 +333,8 @@ def _archive_entries(play: Play, points: PointVerification, level: str) -> t.Ite
     A missing key, or trouble of the verifying host, says nothing about an archive.
     """
     for verification in () if play.check else _verifications(play.outcomes("found", BackupInfo)):
-        if verification.info and (verification.good or verification.info.error == BadArchive.kind):
+        is_conclusive = verification.info and (verification.good or verification.info.error == BadArchive.kind)
+        if is_conclusive and verification.path in points.archives:
             yield from points.archive_entries(verification.path, level, is_good=verification.good)
 
 

@@ -30,6 +30,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
     repository_in_use,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, POINTS, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.subjects import Subjects
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
@@ -52,7 +53,6 @@ _ENTRY_POINTS = {
     "copy_archive": ("copy",),
     "verify_backup": ("fetch", "repository", "data", "heartbeat"),
 }
-_VERIFIES_DATA = ("verify_backup_data", "verify_backup_data_select", "swarm_recovery_point")
 
 
 @dataclasses.dataclass
@@ -181,7 +181,7 @@ def _repositories(settings: Settings, role: str, values: Json) -> list[Repositor
     if role == "backup_data" and (values[MAIN] or not _is_worker(settings)):  # a worker can use that of its managers
         main = main_repository(settings)
         return [main, *(copy.repository for copy in copies_of(settings.get(COPIES), main))]
-    if role == "verify_backup" and any(values[name] for name in _VERIFIES_DATA):
+    if role == "verify_backup" and Subjects.of(values.get).points:
         return [repository_in_use(settings)]
     return []
 

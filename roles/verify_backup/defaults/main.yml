@@ -2,6 +2,4 @@
 verify_backup_newest: 0
 verify_backup_level: raft
 verify_backup_at: ""
-verify_backup_data: false
 verify_backup_data_select: []
-verify_backup_read_parts: 0

@@ -3,10 +3,10 @@ argument_specs:
   main:
     short_description: Test that a backup can be restored
     description:
-      - Verifies C(swarm_archive), or else the archives in C(swarm_archive_restic) or C(swarm_backup_directory), on
-        the play's host. If an archive is bad, the play fails after the others have been verified.
-      - With O(verify_backup_data), it verifies a recovery point of each swarm instead, with its data, and records the
-        results in C(swarm_data_repository).
+      - With C(swarm_data_repository), it verifies a recovery point of each swarm with its data, on the play's host, and
+        records the results in the repository.
+      - Otherwise it verifies C(swarm_archive), or else the archives in C(swarm_archive_restic) or
+        C(swarm_backup_directory). If an archive is bad, the play fails after the others have been verified.
       - Changes nothing else. The host may be a manager of a running swarm; its engine is not affected.
     options:
       verify_backup_newest:
@@ -32,8 +32,9 @@ argument_specs:
           - Verify the data and the archive of each swarm's latest recovery point. C(swarm_recovery_point) selects
             another point, and implies this option. The data is restored into scratch volumes, and the check command of
             each service runs on it.
+          - If unset, it is V(true) with C(swarm_data_repository), unless C(swarm_archive) names an archive. The archives
+            in C(swarm_archive_on) or C(swarm_archive_restic) are then verified too.
         type: bool
-        default: false
       verify_backup_data_select:
         description:
           - Verify only this data, as C(stack/NAME), C(service/NAME), C(volume/NAME) or host paths. A host path is that
@@ -44,7 +45,8 @@ argument_specs:
       verify_backup_read_parts:
         description:
           - Divide the whole repository into this many parts, and read the next part in each run. With V(30), daily runs
-            read the data of all points once a month. At most V(256). Implies O(verify_backup_data).
+            read the data of all points once a month. At most V(256), and V(0) reads none. Implies
+            O(verify_backup_data).
+          - If unset, it is V(12) in a run that verifies all data of the latest points.
         type: int
-        default: 0
         version_added: 1.1.0

@@ -10,7 +10,7 @@
         __swarm_fetched_from: "{{ inventory_hostname }}"
         __swarm_fetched_fresh: true
         __swarm_fetched_only_there: true # another copy says nothing about this place
-        __swarm_fetched_point: "{{ '' if __verify_backup_points is skipped else __swarm_fetched }}"
+        __swarm_fetched_point: "{{ __swarm_fetched if __swarm_fetched in __verify_backup_plan.of_points else '' }}"
 
     - name: Read the manifest
       quorate.swarm.swarm_backup_info:

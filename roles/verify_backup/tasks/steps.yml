@@ -1,24 +1,24 @@
 ---
+- name: Decide what to verify
+  quorate.swarm.swarm_plan:
+    operation: verify_backup
+    phase: subjects
+  register: __verify_backup_subjects
+  run_once: true
+
 - name: Read the recovery points
   quorate.swarm.swarm_recovery_point:
     step: read_each
   register: __verify_backup_points
   run_once: true
-  when: >-
-    lookup('quorate.swarm.setting', 'verify_backup_data') | bool
-    or lookup('quorate.swarm.setting', 'verify_backup_data_select') | length > 0
-    or lookup('quorate.swarm.setting', 'swarm_recovery_point') != ''
-    or lookup('quorate.swarm.setting', 'verify_backup_read_parts') | int != 0
-    or lookup('quorate.swarm.setting', 'swarm_data_use_copy') != ''
+  when: __verify_backup_subjects.points
 
 - name: List the archives
   quorate.swarm.swarm_archive_fetch:
     archive: "" # none, but their names
   delegate_to: "{{ lookup('quorate.swarm.setting', 'swarm_archive_on', default='') or inventory_hostname }}"
   register: __verify_backup_listed
-  when:
-    - lookup('quorate.swarm.setting', 'swarm_archive') | length == 0
-    - __verify_backup_points is skipped
+  when: inventory_hostname in __verify_backup_subjects.listing
 
 - name: Select the archives
   quorate.swarm.swarm_plan:
@@ -51,11 +51,11 @@
 - name: Read the next part of the whole repository
   quorate.swarm.swarm_recovery_point:
     step: read_part
-    parts: "{{ lookup('quorate.swarm.setting', 'verify_backup_read_parts') }}"
+    parts: "{{ __verify_backup_subjects.parts }}"
   register: __verify_backup_part
   run_once: true
   ignore_errors: true # noqa ignore-errors -- likewise
-  when: lookup('quorate.swarm.setting', 'verify_backup_read_parts') | int != 0
+  when: __verify_backup_subjects.parts != 0
 
 - name: Collect the results of the data
   quorate.swarm.swarm_plan:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import local_data
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import copy_plan
@@ -19,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_need
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
 
 
 def backup_verdict(
@@ -43,6 +45,7 @@ def backup_verdict(
         f"Archive: {name}",
         f"Stored in {directory} on {host}{_removals(backup.removed)}",
         *(f"Copied to {copy.target}{_removals(removed.get(copy.target))}" for copy in copies if not copy.problem),
+        *_unstored_volumes(play, choice),
         *unlock_key_lines(play, backup.manifest),
         *archive_copy_lines(play, copy_plan(play)),
     ]
@@ -57,6 +60,14 @@ def _effects(choice: ManagerChoice, backup: BackupResult, services: str) -> str:
         return f"Docker was not stopped, because {choice.reason}." if choice.reason else "Docker was not stopped."
     outages = "".join(f", and {outage.name} for {outage.seconds} s" for outage in backup.interrupted or ())
     return f"Docker was stopped there for {backup.downtime or 0:.1f} s{outages}. {services}".rstrip()
+
+
+def _unstored_volumes(play: Play, choice: ManagerChoice) -> t.Iterator[str]:
+    """Count the services with local data, which an archive lacks."""
+    workloads = workloads_of(play, choice.swarm.view, choice.swarm.infos.values())
+    specs = (service["Spec"] for service in workloads.services)
+    if count := sum(bool(local_data(spec, workloads.policy)) for spec in specs):
+        yield f"NOT stored: the volumes of {counted(count, 'service')}. The playbook backup_data stores them too."
 
 
 def _removals(removed: t.Sequence[str] | None) -> str:

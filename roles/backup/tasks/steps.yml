@@ -3,7 +3,7 @@
   quorate.swarm.swarm_info:
     gather: >-
       {{ ['nodes', 'identity']
-         + ([] if lookup('quorate.swarm.setting', 'backup_method') == 'hot'
+         + (['workloads'] if lookup('quorate.swarm.setting', 'backup_method') == 'hot'
             else ['start', 'applications', 'overlay']) }}
   register: __backup_info
   ignore_unreachable: true

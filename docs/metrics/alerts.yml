@@ -164,7 +164,7 @@ groups:
         annotations:
           summary: The backup of {{ $labels.source }} on {{ $labels.hostname }} failed its verification
           description: >-
-            Check the live data, back it up, and run quorate.swarm.verify_backup with verify_backup_data=true.
+            Check the live data, back it up, and run quorate.swarm.verify_backup.
       - alert: SwarmVolumeVerificationIsOld
         expr: >-
           time() - quorate_swarm_volume_verification_timestamp_seconds > 35 * 86400
@@ -175,7 +175,7 @@ groups:
           summary: >-
             The backup of {{ $labels.source }} on {{ $labels.hostname }} was last verified {{ $value | humanizeDuration
             }} ago
-          description: Run quorate.swarm.verify_backup with verify_backup_data=true.
+          description: Run quorate.swarm.verify_backup.
       - alert: SwarmServiceHasRecoveryGap
         expr: quorate_swarm_recovery_gaps > 0
         labels:

@@ -36,6 +36,8 @@ swarm_job_templates:
   - name: Swarm verify backup
     playbook: verify_backup.yml
     credentials: *escrow
+    extra_vars:
+      verify_backup_data: false
   - name: Swarm backup data
     playbook: backup_data.yml
     survey: backup_data

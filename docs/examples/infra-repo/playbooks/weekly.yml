@@ -6,5 +6,3 @@
     - name: Verify the data
       ansible.builtin.include_role:
         name: quorate.swarm.verify_backup
-      vars:
-        verify_backup_data: true

@@ -8,8 +8,6 @@ swarm_managers_group: docker_managers
 swarm_workers_group: docker_workers
 
 # Recovery points, with the swarm state and all data, go to the controller.
-swarm_data_select: all
-swarm_data_bind_mounts: true
 swarm_data_repository:
   directory: ~/swarm-data
   keep_last: 7

@@ -1,8 +1,5 @@
 ---
 # Delete this file if you do not back up volume data.
-swarm_data_select: [all]
-# Fail the nightly job if a service would not return after the loss of all hosts.
-swarm_require_readiness: true
 
 # Jobs and nodes must both reach it.
 swarm_data_repository:

@@ -193,8 +193,8 @@ argument_specs:
     options:
       swarm_copies:
         description:
-          - Destinations for each new archive. A path is a directory on the controller that keeps the newest 14
-            archives of each swarm.
+          - Destinations for each new archive. A path is a directory on the controller with the default
+            retention.
           - Any other destination is a dictionary with C(host) and the destination and retention options of
             M(quorate.swarm.swarm_archive_copy). An archive in a C(directory) is encrypted if C(recipients) is set.
         type: list
@@ -221,8 +221,8 @@ argument_specs:
     options:
       swarm_data_repository:
         description:
-          - Where recovery points are stored, as a dictionary or as a path that keeps the newest 14 points of each
-            swarm. A path is a directory on the controller, which the nodes reach through SSH.
+          - Where recovery points are stored, as a dictionary or as a path with the default retention.
+            A path is a directory on the controller, which the nodes reach through SSH.
           - A dictionary has one of C(directory), C(repository) and C(repository_file). Its other keys are C(password)
             or C(password_file), C(environment), C(initialize), C(timeout), C(stall_timeout) and retention rules such as
             C(keep_daily). Without a rule, all points are kept. Files are read on the controller.

@@ -337,7 +337,8 @@ argument_specs:
           - The data for which C(restore) and C(replay) take the backup if a host has other content in its place. That
             content is set aside. Entries are V(all), services, stacks, volumes or paths. Data that has provably
             survived always stays; if an entry is exactly its volume or path, the run fails and prints the
-            C(restore_data) command that replaces it. Set it with C(-e) for a single run.
+            C(restore_data) command that replaces it. Content that may be newer than the backup gives way only to its
+            exact volume or path. Set it with C(-e) for a single run.
         type: list
         elements: str
         default: []
@@ -353,7 +354,7 @@ argument_specs:
         description:
           - Restore some of the data from another recovery point, such as V(service/db=20260131T020304Z). Keys are
             services, stacks, volumes or paths. These copies are restored even if they are suspect, with those that were
-            paused or dumped together with them. Set it with C(-e) for a single run.
+            paused or dumped together with them. What a surviving node has in their place is set aside. Set it with C(-e) for a single run.
         type: dict
         default: {}
         version_added: 1.2.0

@@ -262,7 +262,7 @@ argument_specs:
   heartbeat:
     short_description: The heartbeat of backups
     description:
-      - This entry point only documents the variable, and cannot be called.
+      - This entry point only documents the variables, and cannot be called.
     options:
       swarm_heartbeat_url:
         description:
@@ -271,6 +271,14 @@ argument_specs:
         no_log: true
         default: ""
         version_added: 1.1.0
+      swarm_heartbeat_failure_url:
+        description:
+          - URL that gets the failures instead, unchanged. Use it for a monitor that understands neither C(URL/fail) nor
+            C(status=down). Keep it in a vault.
+        type: str
+        no_log: true
+        default: ""
+        version_added: 2.0.0
   data:
     short_description: Settings of data backups
     description:

@@ -62,18 +62,19 @@ def test_play_of_the_readme_stops_if_no_manager_may_fail(site: Site) -> None:
     assert snapshots(site, "volumes") == []
 
 
-def test_data_schedules_are_added_beside_the_default_one(site: Site) -> None:
+def test_further_schedules_are_added_beside_the_default_one(site: Site) -> None:
     page = (EXAMPLES.parent / "runbooks/schedule.md").read_text()
     section = page.partition("## More schedules")[2].partition("\n### ")[0]
     common = schedule(site).options
+    site.variables["swarm_data_repository"] = "/srv/data"
     for added in ({}, *map(yaml.safe_load, re.findall(r"```yaml\n(.*?)```", section, re.DOTALL))):
         run = site.play("schedule", **common, **added)
         assert run.status == 0, run.output
     units = (site.world.root("m1") / "etc/systemd/system").glob("*.service")
     assert {unit.stem: re.findall(r"ExecStart=.* quorate\.swarm\.(.*)", unit.read_text()) for unit in units} == {
-        "quorate-swarm-backup": ["backup"],
-        "quorate-swarm-data": ["backup_data"],
-        "quorate-swarm-verify-data": ["verify_backup -e verify_backup_data=true -e verify_backup_host=worker1"],
+        "quorate-swarm-backup": ["backup_data"],
+        "quorate-swarm-backup-archives": ["backup"],
+        "quorate-swarm-verify-data": ["verify_backup -e verify_backup_host=worker1"],
     }
 
 

@@ -9,3 +9,5 @@ changes:
   "role verify_backup/main option verify_backup_data: default changed": A verification passed without testing any data.
   "role verify_backup/main option verify_backup_read_parts: default changed": Older data was never read.
   "role health/main option health_backup_hours: default changed": A swarm without any archive passed.
+  "role schedule/main option schedule_playbook: default changed": With a data repository, the timer stored no volume.
+  "role list_backups/main option list_backups_require_all: default changed": An incomplete list passed for the whole.

@@ -54,7 +54,7 @@ options:
   avoid:
     description:
       - With O(availability=drain), nodes that will be drained too and therefore cannot take over tasks, by ID or host
-        name.
+        name. They are paused while the tasks move.
     type: list
     elements: str
     default: []

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.stopped_data import require_no_stopped_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan import MovePlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import NodeRef, node_refs
@@ -38,6 +39,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workl
 
 PLANNER = Planner(subject=EACH_SWARM)
 _ATTEMPTED = "drain managers"
+_MOVE_OPTION = "drain_managers_move_data"
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -62,13 +64,16 @@ def plan(play: Play) -> DrainManagersPlan:
         require_no_move_on(_ATTEMPTED, swarm.view, [node.id for node in targets])
         impact = _checked_impact(own, workloads, targets)
         require_no_restore_on(_ATTEMPTED, workloads.services, [node.id for node in targets])
+        seen = Observation(own, swarm)
+        undrained = [node.id for node in targets if node.availability != "drain"]
+        require_no_stopped_data(_ATTEMPTED, seen, undrained, move_option=_MOVE_OPTION)
         hosts = swarms.hosts_of(swarm.infos, targets)
         for node in targets:
             name = short_name(node, swarm.view.nodes, hosts.get(node.id, ""))
             result.names[node.id] = name
             result.lines.append(_describe(node, name, infos.get(node.id, HostInfo())))
             result.shared[node.id] = shared_volumes(workloads, node.id)
-        result.lines += [*impact.lines(), *_unused_data(Observation(own, swarm), targets)]
+        result.lines += [*impact.lines(), *_unused_data(seen, targets)]
         result.steps[str(swarm.host)] = node_refs(targets)
     return result
 
@@ -127,15 +132,14 @@ def before_move(play: Play) -> Plan:
 def _checked_impact(play: Play, workloads: Workloads, targets: list[Node]) -> Impact:
     impact = impact_of(workloads, [node.id for node in targets], Event.DRAIN)
     impact.require_no_loss(_ATTEMPTED, prefix=SITE_PREFIX)
-    option = "drain_managers_move_data"
-    impact.require_data_stays(_ATTEMPTED, prefix=SITE_PREFIX, move_option=option)
+    impact.require_data_stays(_ATTEMPTED, prefix=SITE_PREFIX, move_option=_MOVE_OPTION)
     if not play.options_for(DrainManagersOptions).allow_stranded:
-        impact.require_takers(_ATTEMPTED, allowed_by="drain_managers_allow_stranded", move_option=option)
+        impact.require_takers(_ATTEMPTED, allowed_by="drain_managers_allow_stranded", move_option=_MOVE_OPTION)
     return impact
 
 
 def _unused_data(seen: Observation, targets: list[Node]) -> t.Iterator[str]:
-    """Warn of the data on these nodes whose service has no task, and so is not part of the impact."""
+    """Warn of the data on these nodes whose service has no task, and cannot start there once they are drained."""
     stopped = []
     for service_id, tasks in seen.task_data.items():
         if not is_declared_job(seen.specs[service_id]):

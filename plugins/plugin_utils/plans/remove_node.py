@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.stopped_data import require_no_stopped_data
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan import MovePlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import node_changes
@@ -127,9 +128,12 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
         impact.require_takers(f"drain {name}", allowed_by="remove_node_allow_stranded", move_option=option)
     if node and node.state == "ready":
         require_no_restore_on(f"remove {name}", workloads.services, [node_id])
+    seen = Observation(play, _swarm_of(infos, through))
+    if node and node.state == "ready" and not moves:
+        require_no_stopped_data(f"remove {name}", seen, [node_id], move_option=option)
     result.shared_volumes = shared_volumes(workloads, node_id)
     result.lines = [detail(f"{node.name if node else name}: {through} will remove it from swarm {cluster_id}")]
-    given_up = services_with_data_on(Observation(play, _swarm_of(infos, through)), node_id)
+    given_up = services_with_data_on(seen, node_id)
     if given_up and not moves:
         result.lines.append(f"{name} has the current data of {', '.join(given_up)}, which will be given up")
     result.lines += [*impact.lines(), *reruns_after_removal(workloads, [node_id])]

@@ -22,6 +22,7 @@ REMOVE = "plugin_utils/plans/remove_node.py"
 DRAIN = "plugin_utils/plans/drain_managers.py"
 REBALANCE = "plugin_utils/plans/rebalance.py"
 HISTORY = "plugin_utils/plans/history.py"
+STOPPED_DATA = "plugin_utils/applications/stopped_data.py"
 IMPACT = "module_utils/workloads/impact.py"
 
 
@@ -198,10 +199,31 @@ def worker_among_the_managers(user: User, words: str) -> None:
 @remedy(DRAIN, "Before you start them")
 def data_of_a_stopped_service(user: User, words: str) -> None:
     usual_swarm(user)
-    add_database(user, "m1", slots=[])
+    add_database(user, "m1", slots=[], constraints=["node.hostname==m1"])
     attempt = succeeds(user.run("drain_managers"))
     succeeds(user.add_options(attempt, attempt.after(words)))
     assert any(user.world.hosts[host].get("data", {}).get("db", "").startswith("orders") for host in ("w1", "w2"))
+
+
+def _move_stopped_data(user: User, playbook: str, **options: object) -> None:
+    usual_swarm(user)
+    add_database(user, "m1", slots=[])
+    attempt = refusal(user, playbook, "stopped services would later start", **options)
+    assert user.world.entry("m1")["availability"] == "active"
+    succeeds(user.add_options(attempt, attempt.after("Add -e")))
+    assert any(
+        user.world.hosts[host].get("data", {}).get("db", "").startswith("orders") for host in ("m2", "m3", "w1", "w2")
+    )
+
+
+@remedy(STOPPED_DATA, "to move the data first")
+def drain_under_a_stopped_service(user: User, words: str) -> None:
+    _move_stopped_data(user, "drain_managers")
+
+
+@remedy(STOPPED_DATA, "to move the data first")
+def removal_under_a_stopped_service(user: User, words: str) -> None:
+    _move_stopped_data(user, "remove_node", remove_node_node="m1")
 
 
 @remedy(REBALANCE, "For all services")

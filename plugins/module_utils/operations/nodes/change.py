@@ -8,6 +8,7 @@ workloads/node_rules.py decides which changes are allowed.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import functools
 import time
@@ -145,17 +146,29 @@ class NodeChange:
                 load = self._plan_after_jobs(load)
                 move_first(self.engine, load.leaving, load.first, timeout=self.timeout)
                 hold(self.engine, load.impact, timeout=self.timeout)
-            if changed:
-                change_node(self.engine, node, **change, timeout=self.timeout)
-            elif role is not None and (node.manager is not None) != (role == "manager"):
-                # An earlier change of role that has not taken effect yet.
-                self._finish_change_of_role(node, role)
-            if load is not None:
-                undo_to = before["Availability"] if begins else None
-                wait_until_drained(self.engine, load, undo_to=undo_to, timeout=self.timeout)
-                NodeHolds(self.engine, node.id).forget_note()
-                self._record_drain(load)
+            avoided = load.leaving - {node.id} if load is not None and begins and load.movable else ()
+            with self._paused(avoided):
+                if changed:
+                    change_node(self.engine, node, **change, timeout=self.timeout)
+                elif role is not None and (node.manager is not None) != (role == "manager"):
+                    # An earlier change of role that has not taken effect yet.
+                    self._finish_change_of_role(node, role)
+                if load is not None:
+                    undo_to = before["Availability"] if begins else None
+                    wait_until_drained(self.engine, load, undo_to=undo_to, timeout=self.timeout)
+                    NodeHolds(self.engine, node.id).forget_note()
+                    self._record_drain(load)
         return self._result(changed, _summary(node, before), _summary(node, after))
+
+    @contextlib.contextmanager
+    def _paused(self, node_ids: t.Container[str]) -> t.Iterator[None]:
+        """Keep new tasks off the nodes that will be drained next, so that no task has to move twice."""
+        with contextlib.ExitStack() as undo:
+            for node in self.nodes:
+                if node.id in node_ids and node.availability == "active":
+                    undo.callback(change_node, self.engine, node, availability="active", timeout=self.timeout)
+                    change_node(self.engine, node, availability="pause", timeout=self.timeout)
+            yield
 
     def _require_drainable(self, load: drain.DrainPlan) -> None:
         load.impact.require_data_stays(f"drain {load.node.name}")

@@ -280,6 +280,12 @@ def test_a_drain_is_refused_when_a_service_has_no_other_place(
     assert "set allow_stranded" in result["msg"]
 
 
+def test_a_node_that_will_be_drained_too_is_paused_while_the_tasks_move(api, run_module, busy):
+    run_module(swarm_node.main, node="m3", availability="drain", avoid=["m2", "m3"])
+    changes = [(request.path.split("/")[2], request.body["Availability"]) for request in api.asked("POST")]
+    assert changes == [("id-m2", "pause"), ("id-m3", "drain"), ("id-m2", "active")]
+
+
 def test_a_stranded_service_is_stopped_when_that_is_said(api: FakeApi, run_module: RunModule, busy: FakeSwarm) -> None:
     busy.tasks.append(api_task("db", "m3"))
     assert run_module(swarm_node.main, node="m3", availability="drain")["failed"]

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from typing import Any
 
 import pytest
@@ -58,12 +59,12 @@ def test_the_only_manager_that_can_run_a_service_is_not_drained():
         plan(play(infos, nodes=["m3"]))
 
 
-@pytest.mark.parametrize(("visits", "warns"), [(["m1"], True), (["w1"], False), (["m1", "w1"], True)])
-def test_the_data_of_a_stopped_service_on_a_manager_is_named(visits, warns):
+@pytest.mark.parametrize(("visits", "is_refused"), [(["m1"], True), (["w1"], False), (["m1", "w1"], True)])
+def test_the_data_of_a_stopped_service_on_a_manager_stops_the_drain(visits, is_refused):
     infos = Scene(*visits).scale_to_zero().infos()
     infos["m1"]["nodes"][0] = node("m1")
-    lines = plan(play(infos, nodes=[])).lines
-    assert any("WARNING" in line and "db" in line and "move_data" in line for line in lines) is warns
+    with pytest.raises(Refused, match="service db has volume") if is_refused else contextlib.nullcontext():
+        assert not [line for line in plan(play(infos, nodes=[])).lines if "WARNING" in line]
 
 
 def test_the_verdict_tells_drained_from_unchanged_and_failed_managers():

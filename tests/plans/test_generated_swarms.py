@@ -118,6 +118,12 @@ def test_a_swarm_that_works_as_intended_raises_no_alarm(empty):
         assert_passes(run)
         assert [line for line in run.lines if "SUSPECT" in line] == []
         empty.next_day()
+    # Only its owner knows that a service which restarts on failure is a job.
+    finished = (service for service in empty.services if service.intent == Intent.FINISHED)
+    for service in [service for service in finished if service.restart.condition == "on-failure"]:
+        empty.orchestrator.services[service.name] = replace(
+            service, labels={**service.labels, "quorate.swarm.job": "true"}
+        )
     assert_passes(empty.run("health"))
 
 

@@ -73,8 +73,9 @@ def test_no_restore_runs_a_finished_job_or_waits_for_a_service_that_did_not_run(
         lab.rm("m1")
         lab.rm("w1")
         manager, worker = lab.add("m1", address=addresses[0]), lab.add("w8", address=addresses[1])
-        site.run("restore", "swarm_recovery_point=latest", "restore_nodes=w1=w8", "restore_confirmed=true")
+        run = site.run("restore", "swarm_recovery_point=latest", "restore_nodes=w1=w8", "restore_confirmed=true")
         assert worker.docker("ps", "--quiet", "--filter=name=db.1")
+        assert [name for name in ONE_SHOTS if f"service_purpose_unclear ({name})" in run.stdout] == ["migrate"]
         # Like a change of leader, this makes Swarm compare the ended task with its service.
         manager.docker("service", "update", "--detach", "--no-resolve-image", "--label-add=seen=yes", "seed")
         time.sleep(10)

@@ -362,6 +362,12 @@ class Session:
         ledger = self.world.ledger
         return Before(state, problems, ledger.due(), self.points, ledger.acknowledged(), len(ledger.job_runs))
 
+    def known_jobs(self) -> list[str]:
+        """The findings by which the owner answers, for jobs without a label, whether they are servers."""
+        finished = (service for service in self.world.services.values() if service.intent == Intent.FINISHED)
+        unlabelled = (service for service in finished if not service.is_scheduled and not service.mode.endswith("job"))
+        return [f"service_purpose_unclear:{service.name}" for service in unlabelled]
+
     def _start(self, request: Request, mode: str = "") -> Process:
         variables = {
             **self._repositories(),
@@ -369,6 +375,7 @@ class Session:
             "swarm_data_select": "all",
             "swarm_data_bind_mounts": True,
             "swarm_disposable_volumes": DISPOSABLE,
+            "swarm_accepted_findings": self.known_jobs(),
             **request.variables,
         }
         variables = {name: value for name, value in variables.items() if value is not None}

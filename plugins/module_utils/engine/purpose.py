@@ -24,6 +24,8 @@ from .storage import BACKUP, mounts_of, writes_to_storage
 JOB = "quorate.swarm.job"
 #: The service label by which crazy-max/swarm-cronjob finds the services that it starts.
 SCHEDULED = "swarm.cronjob.enable"
+#: The labels of the jobs of other schedulers: Cirona, Docker Flow Cron and doco-cd. The last may be on the container.
+_OTHER_SCHEDULERS = ("cirona.enable", "com.df.cron", "cd.doco.job.enabled")
 #: The key under which a spec that has lost its commands and labels keeps what they showed.
 PURPOSE = "Purpose"
 
@@ -50,10 +52,12 @@ def purpose_of(spec: Json) -> Purpose:
         return Purpose.JOB
     if declared in BOOLEANS_FALSE:
         return Purpose.SERVER
-    if is_scheduled(spec):
+    if is_scheduled(spec) or _has_other_scheduler(spec):
         return Purpose.JOB
     if _offers_a_service(spec):
         return Purpose.SERVER
+    if _is_run_of_ofelia(spec):
+        return Purpose.JOB
     if restart_condition(spec) == "any":
         if restart_delay(spec) < _POSSIBLE_TIMER:
             return Purpose.SERVER
@@ -108,6 +112,20 @@ def _label(spec: Json, name: str) -> str:
 
 def _container(spec: Json) -> Json:
     return (spec.get("TaskTemplate") or {}).get("ContainerSpec") or {}
+
+
+def _has_other_scheduler(spec: Json) -> bool:
+    labelled = (spec, _container(spec))
+    return any(_label(part, name) in BOOLEANS_TRUE for part in labelled for name in _OTHER_SCHEDULERS)
+
+
+def _is_run_of_ofelia(spec: Json) -> bool:
+    """Whether Ofelia has created a service for one run.
+
+    The original sets no label, and no mount, but limits restarts that it also forbids (mcuadros/ofelia core/runservice.go).
+    """
+    runs_once = restart_condition(spec) == "none" and restart_policy(spec).get("MaxAttempts") == 1
+    return bool(_label(spec, "ofelia.job.name")) or (runs_once and not spec.get("Labels") and not mounts_of(spec))
 
 
 def _offers_a_service(spec: Json) -> bool:

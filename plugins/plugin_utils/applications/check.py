@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.endings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.problem import Problem
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.stopped_servers import Restart, StoppedServers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.unclear_exits import unclear_exits
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.read_path import ReadPath
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.node_changes import is_left_out
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
@@ -100,6 +101,11 @@ class ApplicationComparison:
         for problem in self.servers.problems():
             if problem.key not in reported:  # it may have been a job after all
                 judged.append(JudgedProblem(problem, False, "it ran when the archive was made"))
+        if self.expected.follows_outage or not self.expected.before:  # the run was to bring everything back
+            named = {judgement.problem.service for judgement in judged}
+            for problem in unclear_exits(self.now):
+                if problem.service not in named and not self.now.accepted.covers(problem.kind, problem.subject):
+                    judged.append(JudgedProblem(problem, False, ""))
         return sorted(judged, key=lambda judgement: not judgement.fails)
 
     @property

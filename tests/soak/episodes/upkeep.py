@@ -25,6 +25,7 @@ def maintain(session: Session) -> None:
     tasks.write_text("- name: Restart the engine\n  ansible.builtin.command: systemctl restart docker\n")
     work = session.rng.choice(({"maintain_reboot": "always"}, {"maintain_tasks": str(tasks)}))
     known = [f"service_below_replicas:{name}" for name, each in session.world.services.items() if each.is_broken]
+    known += session.known_jobs()
     variables = {**work, "maintain_allow_outage": True, "maintain_pause_after": 2, "swarm_accepted_findings": known}
     run = session.operate(Request("maintain", variables), cold_backup())
     labels = [label for node in session.world.swarm().nodes for label in node["Spec"]["Labels"]]
@@ -75,8 +76,7 @@ def drain_manager(session: Session) -> None:
     """It may refuse if a service has data there, or needs the only manager."""
     world = session.world
     state = world.observe()
-    tied = [each for each in world.services.values() if each.replicas]
-    needed = {host for host in world.managers for each in tied if copies_in_place(state, each, host)}
+    needed = {host for host in world.managers for each in world.services.values() if copies_in_place(state, each, host)}
     if (
         any(ON_MANAGER in each.rules for each in world.services.values() if each.replicas or each.mode == GLOBAL)
         and len(world.managers) == 1

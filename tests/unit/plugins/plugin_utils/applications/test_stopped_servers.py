@@ -77,7 +77,8 @@ def test_a_swarm_whose_servers_run_needs_no_wait():
 
 def test_a_job_of_the_archive_is_left_alone():
     expected = Expected(before="", all_services=True, servers=["s0"], restarts_servers=True)
-    assert (restarts(exited(), expected), verdict(exited(), expected)) == ([], {})
+    assert (restarts(exited("none"), expected), verdict(exited("none"), expected)) == ([], {})
+    assert (restarts(exited(), expected), verdict(exited(), expected)) == ([], {"s1": False})  # it may be a server
 
 
 def test_a_run_that_has_restored_nothing_only_warns():

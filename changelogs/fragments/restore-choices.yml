@@ -11,3 +11,4 @@ bugfixes:
   - restore - the later of two overlapping runs no longer advises ``restore_replace_state``.
   - printed commands that restore data keep the ``swarm_data_use_copy`` of the run.
   - restore, recover_quorum, repair - a lost manager that the inventory knows by its DNS name no longer counts twice.
+  - printed commands can be pasted if a path or a name has a blank.

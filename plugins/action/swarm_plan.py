@@ -17,6 +17,7 @@ from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options, flow, is_plain
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import missing_confirmation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.confirming_command import (
     repeated_command,
@@ -47,7 +48,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_settin
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import Attendance
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options, flow, is_plain
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import BORROWED, Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
     HOST_VARIABLES,

@@ -14,11 +14,24 @@ UNKNOWN = "{}"
 LABELS = {"warning": "WARNING: ", "failed": "FAILED: "}
 
 
+def options_in(node: ast.AST) -> str:
+    """The options that a call of as_options() prints, if it names each variable; else an empty string."""
+    if not (
+        isinstance(node, ast.Call) and ast.unparse(node.func) == "as_options" and isinstance(node.args[0], ast.Dict)
+    ):
+        return ""
+    keys = node.args[0].keys
+    names = [key.value for key in keys if isinstance(key, ast.Constant)]
+    return " ".join(f"-e {name}={UNKNOWN}" for name in names) if len(names) == len(keys) else ""
+
+
 def text_of(node: ast.AST, constants: dict[str, str]) -> str:
     if isinstance(node, ast.JoinedStr):
         return "".join(text_of(part, constants) for part in node.values)
     if isinstance(node, ast.FormattedValue) and isinstance(node.value, ast.Name):
         return constants.get(node.value.id, UNKNOWN)
+    if isinstance(node, ast.FormattedValue):
+        return options_in(node.value) or UNKNOWN
     return node.value if isinstance(node, ast.Constant) and isinstance(node.value, str) else UNKNOWN
 
 

@@ -97,3 +97,16 @@ def test_only_a_plan_prints_a_confirmed_command() -> None:
             texts = strings_in(ast.parse(source), {})
             found += [path.name for text in texts if re.search(r"_confirmed(=true| to true)", text)]
     assert sorted(found) == ["page.py", "plan_display.py"]
+
+
+def test_only_as_options_puts_a_value_into_an_option() -> None:
+    """A shell and Ansible both split a value at blanks, so quoting it once is not enough."""
+    handmade = []
+    for path in sorted((ROOT / "plugins").rglob("*.py")):
+        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+            if not isinstance(node, ast.JoinedStr):
+                continue
+            text = "".join(part.value if isinstance(part, ast.Constant) else UNKNOWN for part in node.values)
+            if re.search(r"(?<![\w-])-e \w+=\S*\{\}", text):
+                handmade.append(f"{path.relative_to(ROOT)}:{node.lineno}")
+    assert not handmade

@@ -5,8 +5,7 @@
 
 from __future__ import annotations
 
-import shlex
-
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 
 IN_FIREWALLS = "in both directions: in firewalld, ufw or any other firewall of the hosts, and in security groups"
@@ -16,7 +15,7 @@ def restart_engine(seen: Observation, host: str) -> str:
     """Advise how to restart the engine of a host, while its tasks with local data wait for it."""
     if not seen.swarm.host:
         return f"Recover the quorum, and then restart the engine of {host}"
-    options = f"-e health_remedy=restart -e health_restart_hosts={shlex.quote(host)}"
+    options = f"-e health_remedy=restart {as_options({'health_restart_hosts': host})}"
     return f"Restart the engine of {host}: ansible-playbook quorate.swarm.health {options}"
 
 

@@ -12,6 +12,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import describe_other_series
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
     CopyDestination,
     copy_plan,
@@ -61,7 +62,7 @@ def _result(play: Play, host: str, archive: str, destination: CopyDestination) -
     if cause := _failure_cause(play, host, destination):
         problem = (
             f"Could not copy {name} to {destination.target}: {cause}. It is kept as {archive} on {host}; "
-            f"correct the cause, and run: ansible-playbook quorate.swarm.copy_archive -e copy_archive_host={host}"
+            f"correct the cause, and run: ansible-playbook quorate.swarm.copy_archive {as_options({'copy_archive_host': host})}"
         )
     directory = parse_copy_entry(play.shared.swarm_copies[destination.place]).get("directory")
     if not directory:

@@ -5,9 +5,8 @@
 
 from __future__ import annotations
 
-import shlex
-
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 
@@ -22,8 +21,8 @@ def removal_advice(seen: Observation, node: Node, lead: str = "If it is gone for
     services = services_with_data_on(seen, node.id)
     if services:
         return f"It has the data of {', '.join(services)}, so do not remove it before that data is moved or restored"
-    return f"{lead}: ansible-playbook quorate.swarm.remove_node -e remove_node_node={node.id}"
+    return f"{lead}: ansible-playbook quorate.swarm.remove_node {as_options({'remove_node_node': node.id})}"
 
 
 def rejoin_command(host: str) -> str:
-    return f"ansible-playbook quorate.swarm.rejoin_manager -e rejoin_manager_host={shlex.quote(host)}"
+    return f"ansible-playbook quorate.swarm.rejoin_manager {as_options({'rejoin_manager_host': host})}"

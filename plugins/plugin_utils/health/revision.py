@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import dataclasses
 import re
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.task_errors import MISSING_IMAGE
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.tasks import BELOW_REPLICAS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.moved_tags import MovedTags
@@ -42,7 +42,7 @@ def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest
     reference = services[name].facts.image
     for image in latest.images_of.get(name, ()):
         if image.matches(reference) and not image.limitation:
-            command = f"ansible-playbook quorate.swarm.restore_data -e restore_data={shlex.quote(f'image/{name}')}"
+            command = f"ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': f'image/{name}'})}"
             remedy = (
                 f"A recovery point has this image. To restore it and no data: {command}. Otherwise: {finding.remedy}"
             )

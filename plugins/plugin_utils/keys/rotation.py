@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry, EscrowResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyFacts, UnlockKeyResult
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
@@ -21,7 +22,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.rot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import CHECK_HEALTH, NO_ANSWER, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import Swarm, hosts_of, swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 ROTATE_KEY = "ansible-playbook quorate.swarm.rotate_unlock_key"
 STORE_KEY = f"{ROTATE_KEY} -e rotate_unlock_key_policy=never"

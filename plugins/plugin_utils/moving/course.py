@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
     MovePhase,
     Stray,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.steps import MoveStep, constraint_change
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, to_do, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
@@ -268,7 +269,7 @@ class MoveCourse:
             return f"This run has not stopped {names}."
         if self.is_abandoned:
             selected = ",".join(f"service/{service.name}" for service in self._move.services if service.is_restarted)
-            restore = f"ansible-playbook quorate.swarm.restore_data -e restore_data={selected}"
+            restore = f"ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': selected})}"
             if self.step.lost:
                 return f"{names} stays stopped, because {source} has lost {', '.join(self.step.lost)}. Restore it: {restore}"
             return (

@@ -27,8 +27,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_const
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import overrides_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.spread import judge
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import ServiceSlot, TaskLayout
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 SEE_HEALTH = "To see what to do about it, run: ansible-playbook quorate.swarm.health"
 
@@ -210,7 +210,9 @@ def _require_restartable(layout: TaskLayout, name: str, group: MoveGroup) -> Non
     nodes = layout.nodes[name]
     spec = layout.specs[name]
     if layout.activities[name] is Activity.RUNNING and layout.swarm.services[name].facts.runs_to_completion:
-        remedy = f"Wait until it has finished. To stop it and run it again, add -e swarm_rerun_jobs={name}"
+        remedy = (
+            f"Wait until it has finished. To stop it and run it again, add {as_options({'swarm_rerun_jobs': name})}"
+        )
         raise Refused(group.attempted, f"job {name} is running", remedy)
     is_per_slot = any("Task.Slot" in mount["Source"] for mount in layout.swarm.services[name].mounts)
     if is_per_slot and sorted(nodes) != list(range(1, replicas_of(spec) + 1)):

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_tasks import may_have_written_to_target
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import TaskLayout
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.targets import TargetChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
@@ -145,7 +146,7 @@ def _require_answers(step: MoveStep, ends: t.Iterable[End]) -> None:
             continue
         remedy = (
             "Bring that host back, and run again. If it is gone for good, remove its node: "
-            f"ansible-playbook quorate.swarm.remove_node -e remove_node_node={end.name}. Then cancel the move: {CANCEL_MOVE}"
+            f"ansible-playbook quorate.swarm.remove_node {as_options({'remove_node_node': end.name})}. Then cancel the move: {CANCEL_MOVE}"
         )
         if not step.move.has_stopped or (end is step.target and not step.move.may_be_in_place):
             remedy = f"Bring that host back, and run again. Or cancel the move: {CANCEL_MOVE}"
@@ -198,7 +199,7 @@ def _service_lines(step: MoveStep) -> t.Iterator[str]:
         if service.activity is Activity.FINISHED:
             yield (
                 f"  job {service.name} has finished, and will be scaled to 0, because a new constraint would run it again. "
-                f"To run it on {step.target.name} instead, add -e swarm_rerun_jobs={service.name}"
+                f"To run it on {step.target.name} instead, add {as_options({'swarm_rerun_jobs': service.name})}"
             )
         elif service.activity is Activity.RESTING:
             yield f"  job {service.name} will run on {step.target.name} right after the move, and will not be waited for"

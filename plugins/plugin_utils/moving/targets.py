@@ -30,13 +30,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules import IN_MAINTENANCE
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.groups import MoveGroup, with_disposable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.layout import ServiceSlot
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.pins import pinned, without_pins
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.scope import MoveScope
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.staying import missing_volume, staying_paths
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 #: The results of swarm_data_move with the state inspected, by host.
 Inspections = t.Mapping[str, Outcome[DataMoveResult]]
@@ -202,7 +202,7 @@ class Targets:
             if not qualifies(place, with_constraints(spec, [])["TaskTemplate"]):
                 return f"it lacks the platform or a plugin of service {name}"
         if not self._scope.target and not place.has(_ARCHITECTURE, architecture):
-            option = f"-e move_data_target={self._layout.name(node_id)}"
+            option = as_options({"move_data_target": self._layout.name(node_id)})
             return f"the data was written on {architecture}. If it is portable, add {option}"
         return missing_volume(self._layout, group, node_id)
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 import shlex
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 
 def repetition(play: Play, variables: t.Mapping[str, object], withdrawn: t.Sequence[str] = ()) -> str:

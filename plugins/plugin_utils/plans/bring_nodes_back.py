@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark impor
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import reruns_after_removal
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_return import (
     SendBackPlan,
@@ -182,7 +183,7 @@ def _add_removals(plan: ManagersPlan, play: Play, view: HostInfo) -> None:
         if may_join_later and (node.labels or node.availability != "active" or _is_constrained_to(workloads, node)):
             plan.lines.append(
                 f"Will keep the entry of {node.name}, so that a later join gets its labels, availability and services. "
-                f"If no host will replace it, run: ansible-playbook quorate.swarm.remove_node -e remove_node_node={node.id}"
+                f"If no host will replace it, run: ansible-playbook quorate.swarm.remove_node {as_options({'remove_node_node': node.id})}"
             )
             continue
         impact = joining.impact_on_unparked(workloads, [node.id], Event.DRAIN)
@@ -453,5 +454,5 @@ def _target_swarm(play: Play, *, with_quorum: bool = True) -> Swarm:
 
 
 def _name_manager(hosts: t.Iterable[str]) -> str:
-    choices = " or ".join(f"-e bring_nodes_back_host={host}" for host in hosts)
+    choices = " or ".join(as_options({"bring_nodes_back_host": host}) for host in hosts)
     return f"To name the swarm by one of its managers, add {choices}"

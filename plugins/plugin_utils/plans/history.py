@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.history impo
     HistoryEvent,
     HistoryResult,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import counted_were
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.layout import table
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
@@ -29,7 +30,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER, Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import describe_states, strays, swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(subject=EACH_SWARM)
 _ATTEMPTED = "read the history"

@@ -15,6 +15,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.move import MoveResult
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
@@ -44,7 +45,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.outage impo
     moved_in_outage,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_report import final_view, silent_workers
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 
 def _subject(play: Play) -> list[str]:

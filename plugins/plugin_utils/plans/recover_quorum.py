@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CONFIGURATION, RaftInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery, RecoverResult
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
@@ -58,7 +59,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_repo
     report_rejoins,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import Baseline, recovery_verdict
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
 #: Seconds in which a running election usually ends.

@@ -11,6 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult, WorkerIdentities
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
@@ -110,7 +111,7 @@ def _remaining_option(play: Play, cluster_id: str, diagnoses: Diagnoses) -> str:
     if unheard := [host for host in silent if host not in _lost_hosts(play)]:
         return (
             f"{UNCHANGED}. These managers did not answer, and may have the state: {', '.join(unheard)}. Bring them back, "
-            f"and include them in the run. If they are gone for good, add -e repair_lost_managers={','.join(silent)}"
+            f"and include them in the run. If they are gone for good, add {as_options({'repair_lost_managers': list(silent)})}"
         )
     answering = sorted(
         (host for host, info in managers.items() if not info.is_silent), key=lambda host: host not in diagnoses
@@ -335,7 +336,7 @@ def repaired(play: Play) -> Plan:
 
 def _missing_majority(play: Play) -> str:
     silent = _silent_managers(play)
-    lost = f" -e recover_quorum_lost_managers={','.join(silent)}" if silent else ""
+    lost = f" {as_options({'recover_quorum_lost_managers': list(silent)})}" if silent else ""
     return (
         "Too few managers answer in this run to form a quorum. Bring the others back. If they are gone for good, "
         f"make sure that they stay off, and print the plan of a recovery: {RECOVER_QUORUM}{lost}"

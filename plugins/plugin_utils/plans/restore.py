@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
     RestoreResult,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import network
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data import LEFT_DATA
@@ -111,7 +112,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_statu
     object_names,
     recovery_verdict,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import with_variable_names
 
 

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import require_no_move
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overlaps import Operation
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import restored_point
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
     ApplicationsPlan,
@@ -94,7 +95,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import Planner, Subject
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import unfinished_move
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery import recreation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 PLANNER = Planner(settings=["data"], subject=Subject.of_managers("__restore_data_info"))
 #: SwarmData reads the settings of each host if a role has collected them, which this one does not.
@@ -365,7 +365,7 @@ def _refuse_second_rollback(updated: t.Sequence[str], released: set[str], target
             )
             names = ",".join(f"service/{name}" for name in updated)
             remedy = (
-                f"To restore only the data of {', '.join(updated)} again, add -e restore_data={names}. "
+                f"To restore only the data of {', '.join(updated)} again, add {as_options({'restore_data': names})}. "
                 f"To keep all data as it is, or before you restore all of it again, run: {CANCEL}"
             )
             raise Refused(ATTEMPTED, cause, remedy)

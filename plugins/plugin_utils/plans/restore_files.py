@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import Excludes
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.volume_paths import relative_paths
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_files import Extracted, StoredFile, StoredFiles
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
@@ -26,7 +27,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.res
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import EACH_SWARM, Planner
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import POINT_SOURCE
 
 PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
@@ -210,7 +210,7 @@ def _add_listed(result: FilesReport, listed: StoredFiles, copy: Copy) -> None:
         f"which have {size_text(listed.size)} in total. Nothing was restored."
     ]
     if listed.total > len(listed.files):
-        result.verdict.append(f"  To list all, add -e restore_files_max_entries={listed.total}")
+        result.verdict.append(f"  To list all, add {as_options({'restore_files_max_entries': listed.total})}")
         result.verdict.append("  To list one directory, add -e restore_files_paths=DIRECTORY")
     result.verdict.append(f"  To restore these files, {_TO_RESTORE}")
     result.lines += [detail(line.strip()) for line in result.verdict]

@@ -11,6 +11,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchivedSpecs
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unpark import UnparkResult
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, PointNode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan, DataRestored
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
@@ -43,7 +44,7 @@ def first_manager(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, arc
         example = ",".join(f"{node.hostname}=HOST" for node in nodes)
         remedy = (
             "To choose the first manager, add -e restore_host=HOST. "
-            f"If the hosts have new names, say which replaces each node: -e restore_nodes={example}"
+            f"If the hosts have new names, say which replaces each node: {as_options({'restore_nodes': example})}"
         )
         raise Refused("restore a swarm", cause, remedy)
     return host
@@ -70,9 +71,7 @@ def nodes_of(manifest: Manifest) -> list[PointNode]:
 def _identity_refusal(host: str, namesake: str, manifest: Manifest) -> Refused:
     hostname = manifest.node.hostname
     cause = f"{host} would get the labels and node ID of the archived manager {hostname}, and {namesake} its name"
-    remedy = (
-        f"Add -e restore_host={namesake}. If {host} really replaces {hostname}, add {hostname}={host} to restore_nodes"
-    )
+    remedy = f"Add {as_options({'restore_host': namesake})}. If {host} really replaces {hostname}, add {hostname}={host} to restore_nodes"
     return Refused("restore a swarm", cause, remedy)
 
 

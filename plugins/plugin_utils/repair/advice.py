@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
@@ -14,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import LogEnd, RepairResult
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo, HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import (
     BeyondRepair,
@@ -23,7 +23,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.choice import
     swarm_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.repair.rescue import second_hosts, without_second_host
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 REPAIR = "ansible-playbook quorate.swarm.repair"
 RECOVER_QUORUM = "ansible-playbook quorate.swarm.recover_quorum"
@@ -42,7 +41,7 @@ class Archive:
     manifest: Manifest
 
     def command(self, restore_host: str) -> str:
-        return restore_command(restore_host, shlex.quote(self.path), self.host)
+        return restore_command(restore_host, self.path, self.host)
 
 
 def newest_of(archives: t.Iterable[Archive], cluster_id: str = "") -> Archive | None:
@@ -84,9 +83,9 @@ def remedy_for(host: str, infos: HostInfos, diagnoses: Diagnoses, archives: t.It
 
 
 def restore_command(host: str, archive: str, archive_on: str = "") -> str:
-    source = f" -e swarm_archive_on={archive_on}" if archive_on else ""
+    source = f" {as_options({'swarm_archive_on': archive_on})}" if archive_on else ""
     return (
-        f"ansible-playbook quorate.swarm.restore -e restore_host={host} -e swarm_archive={archive}{source} "
+        f"ansible-playbook quorate.swarm.restore {as_options({'restore_host': host, 'swarm_archive': archive})}{source} "
         "-e restore_replace_state=true"
     )
 

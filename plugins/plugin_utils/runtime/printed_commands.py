@@ -19,12 +19,12 @@ import typing as t
 from ansible import context
 from ansible.errors import AnsibleError
 
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ad_hoc import RUN_OPTIONS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
     is_execution_environment,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _PLAYBOOK_MARK = "ansible-playbook quorate.swarm."
 #: The keys of a result that have text for the operator. Others may have the user's own commands.

@@ -6,9 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import re
-import shlex
 import typing as t
 
 from ansible import context
@@ -17,6 +15,7 @@ from ansible.module_utils.common.validation import check_type_dict
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.near_miss import is_near_miss
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import REMOVED
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -58,10 +57,8 @@ def _replaced_points(arguments: t.Iterable[str]) -> list[str]:
             combined.update(last)
     if combined.keys() == last.keys():
         return []
-    option = shlex.quote(json.dumps({"swarm_data_points": combined}, default=str))
-    return [
-        f"swarm_data_points is given more than once, and Ansible would use only the last. Combine them: -e {option}"
-    ]
+    option = as_options({"swarm_data_points": {name: str(point) for name, point in combined.items()}})
+    return [f"swarm_data_points is given more than once, and Ansible would use only the last. Combine them: {option}"]
 
 
 def warn_of_misspellings(settings: Settings, names: t.Collection[str]) -> None:

@@ -15,6 +15,7 @@ from pathlib import Path
 from ansible.module_utils.common.yaml import yaml_load
 from interpreter import COLLECTION
 
+from ansible_collections.quorate.swarm.tests.unit.source_strings import text_of
 from remedies.user import User
 
 _COMMAND = r"ansible-playbook |[Rr]un quorate\.swarm\.|(?<![\w-])-e |docker [a-z]+ [a-z-]+|systemctl |journalctl "
@@ -90,7 +91,7 @@ def strings_of(path: Path) -> Iterator[str]:
     while pending:
         node = pending.pop()
         if isinstance(node, ast.JoinedStr):
-            yield "".join(part.value if isinstance(part, ast.Constant) else "{}" for part in node.values)
+            yield text_of(node, {})
         elif isinstance(node, ast.Constant) and isinstance(node.value, str):
             yield node.value
         elif not (isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)):

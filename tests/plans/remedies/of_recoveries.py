@@ -131,13 +131,14 @@ def the_quorum_comes_before_the_nodes(user, words):
     assert all_up(user, 3, 4)
 
 
-@remedy(BRING_BACK, "-e bring_nodes_back_host=")
+@remedy(BRING_BACK, "To name the swarm by one of its managers")
 def one_of_two_swarms_is_named(user, words):
     user.world.add_swarm(RED, MANAGERS, ["w1"])
     user.world.add_swarm(BLUE, ["z1", "z2", "z3"])
     user.world.stop("w1")
     refused = user.run("bring_nodes_back")
-    assert not user.add_options(refused, refused.after(f"{words}m")).failed
+    assert words in refused.output
+    assert not user.add_options(refused, refused.after("-e bring_nodes_back_host=m")).failed
     assert all_up(user, 3, 4)
 
 

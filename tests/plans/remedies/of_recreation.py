@@ -157,6 +157,7 @@ def services_without_tasks(user, words):
 
 
 @remedy(REPLAY, "Provide what the service needs")
+@remedy(REPLAY, "To leave it out, add")
 def service_that_cannot_run(user, words):
     def add_stuck_service(call, answer):
         if "service/gpu" not in call.options["but"]:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import os
-import shlex
 import typing as t
 from pathlib import Path
 
@@ -19,6 +18,7 @@ from ...listing import abridged
 from ...results.data_restore import DataAction, DataRestoreResult, RestoredData
 from ...results.steps import steps_taken
 from ...severity import warning
+from ...yaml_text import as_options
 from .in_place import obstacle_of
 from .restore_images import HostImages
 from .restore_plan import DownloadPlan, PlannedDownload, RestoreContext
@@ -104,7 +104,7 @@ def _content_notes(entry: PlannedDownload) -> t.Iterator[str]:
     ):
         yield warning(
             f"The {download} belonged to user {owner}, and has another owner now. If its service cannot write there, "
-            f"run: ansible-playbook quorate.swarm.restore_data -e restore_data={shlex.quote(location.data.selector)}"
+            f"run: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': location.data.selector})}"
         )
 
 

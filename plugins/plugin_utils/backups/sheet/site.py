@@ -17,6 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import public_address
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import Template
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import parse_copy_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import can_relay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
@@ -28,7 +29,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
     is_execution_environment,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import Template
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import DECLARATIONS, Settings
 
 #: The only variables of a backend whose values are printed.

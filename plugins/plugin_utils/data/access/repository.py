@@ -45,8 +45,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import saved_text
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.quick_key import add_quick_key, key_hint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 POINTS = "points"
 VOLUMES = "volumes"

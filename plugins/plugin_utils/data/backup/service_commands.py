@@ -8,10 +8,11 @@ from __future__ import annotations
 import shlex
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.purpose import JOB
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 
 
 def send_back_command(service: str) -> str:
-    return f"ansible-playbook quorate.swarm.bring_nodes_back -e bring_nodes_back_send_back={shlex.quote(service)}"
+    return f"ansible-playbook quorate.swarm.bring_nodes_back {as_options({'bring_nodes_back_send_back': service})}"
 
 
 def declare_job_command(service: str) -> str:

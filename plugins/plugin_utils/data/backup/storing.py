@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_storage import place_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import ledger_of
@@ -252,7 +253,7 @@ def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str
             warning(
                 f"these recovery points are dated in the future: {format_points(ahead)}. Retention ignores them, and once "
                 "their time has come they count as the newest. Correct the clock of this controller, or remove them: "
-                f"ansible-playbook quorate.swarm.remove_points -e remove_points_ids={','.join(listed.id for listed in ahead)}"
+                f"ansible-playbook quorate.swarm.remove_points {as_options({'remove_points_ids': [listed.id for listed in ahead]})}"
             )
         )
 

@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 import dataclasses
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity, has_started
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import is_being_moved
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import Key, LedgerComparison
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import (
     IN_TRANSIT,
@@ -134,7 +134,7 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
     groups = {copy.lineage: group for group in copied_together(point) for copy in group}
     for copy in point.copies:
         baseline = review.of(copy.lineage)
-        give_up = f"ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={shlex.quote(copy.selector)}"
+        give_up = f"ansible-playbook quorate.swarm.backup_data {as_options({'backup_data_give_up': copy.selector})}"
         if copy.flaw is STAND_IN.flaw and baseline.good:
             yield (
                 f"The copy of {point.describe(copy)} is SUSPECT: {copy.suspect}. The last dump, in {baseline.good.point}, "
@@ -159,7 +159,7 @@ def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Seq
     if not added:
         return
     kept = added[-1]
-    names = shlex.quote(",".join(member.selector for member in group))
+    names = [member.selector for member in group]
     older = [other.point for other in baseline.kept if other.renewed == point.id and other.point < kept.point]
     caveat = f" That copy may follow a crash, so the one in {older[0]} is kept too." if older else ""
     reason = kept.reason
@@ -172,5 +172,5 @@ def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Seq
     yield (
         f"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: {reason}.{caveat} "
         f"{condition}, restore that copy{companions}: ansible-playbook quorate.swarm.restore_data "
-        f"-e restore_data={names} -e swarm_recovery_point={kept.point}"
+        f"{as_options({'restore_data': names, 'swarm_recovery_point': kept.point})}"
     )

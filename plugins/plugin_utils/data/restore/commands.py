@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 
 
 def restore_data_command(data: t.Iterable[LocalData], variables: t.Mapping[str, object]) -> str:

@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     overrides_of,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import excluded_nodes
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import has_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import IMAGE_ONLY, recorded_choice
@@ -140,7 +141,7 @@ class ImageRestore:
         """
         if service.name in self._lost and not self._swarm.workloads.policy.allow_empty:
             remedy = (
-                f"To restore the image and the data, add -e restore_data=service/{service.name}. "
+                f"To restore the image and the data, add {as_options({'restore_data': f'service/{service.name}'})}. "
                 "To start the service on an empty volume, add -e swarm_allow_empty_volumes=true"
             )
             raise Refused(f"restore only the image of service {service.name}", self._lost[service.name], remedy)
@@ -178,7 +179,7 @@ class ImageRestore:
             raise Refused(
                 attempted,
                 cause,
-                f"Bring that node back, or restore the data too: add -e restore_data=service/{service.name}",
+                f"Bring that node back, or restore the data too: add {as_options({'restore_data': f'service/{service.name}'})}",
             )
         if not eligible:
             raise Refused(attempted, "no host of this run can take its tasks", "Check its constraints, and the nodes")

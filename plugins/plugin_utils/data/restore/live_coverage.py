@@ -9,6 +9,7 @@ import collections
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Flaw, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.copy_choice import matching_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ATTEMPTED, LiveRestore
@@ -30,7 +31,7 @@ def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget], data_po
             cause = f"this repository has {point.describe(copy)} only from after its task had lost the original data"
             remedy = (
                 "If a secondary repository has an older recovery point, add -e swarm_data_use_copy=NAME. "
-                f"To take this copy anyway, add -e swarm_recovery_point={copy.point or point.id}"
+                f"To take this copy anyway, add {as_options({'swarm_recovery_point': copy.point or point.id})}"
             )
             raise Refused(ATTEMPTED, cause, remedy)
 
@@ -96,5 +97,5 @@ def coverage_lines(swarm: SwarmData, live: LiveRestore, selectors: t.Sequence[Se
     if names := ",".join(f"service/{name}" for name in sorted(removed)):
         yield (
             "To recreate the removed services that used this data, run after the restore: "
-            f"ansible-playbook quorate.swarm.bring_back -e bring_back={names}"
+            f"ansible-playbook quorate.swarm.bring_back {as_options({'bring_back': names})}"
         )

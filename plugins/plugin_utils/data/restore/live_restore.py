@@ -38,6 +38,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     excluded_nodes,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import with_constraints
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.path_index import PathIndex
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.network_restore import NetworkRestore
@@ -325,7 +326,7 @@ class LiveRestore:
             return
         remedy = "Wait for the end, and run again"
         if not any(is_job(service.spec) for service in self._running_jobs):
-            remedy += f", or accept a restart with -e swarm_rerun_jobs={','.join(sorted({*names, *self._rerun}))}"
+            remedy += f", or accept a restart with {as_options({'swarm_rerun_jobs': sorted({*names, *self._rerun})})}"
         raise Refused(ATTEMPTED, "; ".join(f"job {name} is running on that data" for name in names), remedy)
 
     def _can_start(self, service: Service, treatment: Treatment) -> bool:

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference, restored_tag
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point, SavedImage
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.restoring import dumping_service, saved_image
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.image_origins import SwarmImages
@@ -46,7 +47,7 @@ class MovedTag:
         if self.local_name:
             text += "run"
         else:
-            text += f"load the former one: ansible-playbook quorate.swarm.restore_data -e restore_data=image/{self.service}. Then run"
+            text += f"load the former one: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': f'image/{self.service}'})}. Then run"
         return f"{text} on {self.host}: {command}. A pull moves the tag again, so deploy a fixed version too"
 
 

@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
     remote_of_path,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import NONE, Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.target import RestoreTarget
@@ -24,7 +25,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.network
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 _EXTRACT = "extract the files with quorate.swarm.restore_files"
 

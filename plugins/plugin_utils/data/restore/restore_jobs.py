@@ -27,6 +27,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     recorded_notes,
     restored_point,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
@@ -73,7 +74,7 @@ def _of_exited_service(name: str, rerun: t.Container[str]) -> Treatment:
         return Treatment(line=f"service {name} has exited, and will be started on the restored data")
     line = (
         f"service {name} has exited with status 0, and will not be started, because it may be a finished job. "
-        f"If it is a server, start it on the restored data: add -e swarm_rerun_jobs={name}"
+        f"If it is a server, start it on the restored data: add {as_options({'swarm_rerun_jobs': name})}"
     )
     return Treatment(stops=False, line=warning(line))
 
@@ -95,5 +96,9 @@ def _of_job(service: Service, rerun: t.Container[str]) -> Treatment:
         command = f"docker service update --detach --label-add {SCHEDULED}=false {name}"
         line = f"scheduled job {name} will be left alone. If it is due during the restore, suspend it first: {command}"
         return Treatment(stops=False, line=line)
-    how = f"docker service update --detach --force {name}" if is_job(spec) else f"add -e swarm_rerun_jobs={name}"
+    how = (
+        f"docker service update --detach --force {name}"
+        if is_job(spec)
+        else f"add {as_options({'swarm_rerun_jobs': name})}"
+    )
     return Treatment(stops=False, line=f"job {name} will not run again. To run it on the restored data: {how}")

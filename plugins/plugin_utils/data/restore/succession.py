@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, successor_of
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
     Copy,
     Point,
@@ -21,7 +22,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import condensed, with_brief
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.machines import machine_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 #: In a map of nodes, the replacement of one whose data is left out.
 NONE = "none"

@@ -12,10 +12,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import RestoredData, StagedData
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import recorded_choice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 CANCEL = "ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
 GIVE_UP = (

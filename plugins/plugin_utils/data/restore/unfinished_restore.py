@@ -25,6 +25,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     recorded_notes,
     restored_point,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.live_restore import ServiceStep
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
@@ -190,7 +191,7 @@ class UnfinishedRestores:
                         cause = f"the data of service {service.name} on {name} cannot be inspected"
                         remedy = (
                             "Bring that host back. If it is lost, repeat the restore instead of cancelling it, and name "
-                            f"the host that gets the data: add -e restore_data_nodes={name}=HOST"
+                            f"the host that gets the data: add {as_options({'restore_data_nodes': f'{name}=HOST'})}"
                         )
                         raise Refused(ATTEMPTED, cause, remedy)
                 yield self._restart(service, restore)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import quorum
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.blocked_links import cut_off_hosts
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.checks.clones import copy_remedy
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.commands import UNLOCK
@@ -93,7 +94,7 @@ def check_fault_tolerance(context: Context) -> Findings:
         elif health.can_lose < health.reachable - health.majority:
             remedy = "A reachable manager may be unable to vote. Fix the other findings about managers and their ports"
         elif health.reachable == health.managers:
-            remedy += f". To accept the risk, add -e health_fault_tolerance={health.can_lose}"
+            remedy += f". To accept the risk, add {as_options({'health_fault_tolerance': health.can_lose})}"
         yield Finding(reason.code, "error", reason.message, remedy=remedy)
 
 

@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_recor
     is_being_moved,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import overrides_of
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import DataService
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.context import Context
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.finding import Finding, Findings
@@ -42,7 +43,7 @@ def check_unfinished_move(context: Context) -> Findings:
         if is_being_moved(service["Spec"]) and service["ID"] not in recorded:
             name = service["Spec"]["Name"]
             what = "a move has stopped the service, and was given up"
-            remedy = f"Restore its data: ansible-playbook quorate.swarm.restore_data -e restore_data=service/{name}"
+            remedy = f"Restore its data: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': f'service/{name}'})}"
             yield Finding("data_move_unfinished", "error", what, name, remedy=remedy)
 
 

@@ -36,6 +36,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.scaled_label import SCALED, scaled_back
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.spec_edits import exclusions
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.unstarted_label import UNSTARTED
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import BRING_NODES_BACK
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_commands import send_back_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.kept_choice import IMAGE_ONLY, recorded_choice
@@ -74,7 +75,7 @@ def _guarded_volumes(context: Context) -> Findings:
             data = ",".join(f"volume/{name}" for name in storage.guarded)
             remedy = (
                 "Unless the restore is still running, run it again, or run: ansible-playbook quorate.swarm.restore_data "
-                f"-e restore_data={data}. To give up that data: {CANCEL}"
+                f"{as_options({'restore_data': data})}. To give up that data: {CANCEL}"
             )
             yield Finding(*_OWN_IDS[RESTORING], what, host, remedy=remedy)
 
@@ -130,8 +131,8 @@ def _describe_restore(spec: Json) -> tuple[str, str]:
     what = "restore_data has stopped the service and has not finished, so its data may be half restored"
     kind = "image" if recorded_choice(spec) == IMAGE_ONLY else "service"
     in_place = options_to_finish(spec)
-    options = in_place or f"-e restore_data={kind}/{spec['Name']}"
-    options += f" -e swarm_recovery_point={shlex.quote(restored_point(spec))}"
+    options = in_place or as_options({"restore_data": f"{kind}/{spec['Name']}"})
+    options += f" {as_options({'swarm_recovery_point': restored_point(spec)})}"
     cancel = "Or, unless overwriting has begun, cancel it" if in_place else "Or cancel it"
     return what, (
         f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}. "
@@ -162,7 +163,7 @@ def _undo_remedy(spec: Json, label: str, options: t.Sequence[str]) -> str:
 
 def _unstarted(spec: Json) -> tuple[str, str]:
     command = (
-        f"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE -e replay_only=service/{spec['Name']} "
+        f"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE {as_options({'replay_only': f'service/{spec["Name"]}'})} "
         "-e replay_start=true"
     )
     return "replay has created the service, and has not started it", f"Once its data is in place, run: {command}"

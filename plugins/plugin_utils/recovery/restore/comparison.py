@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetc
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.manager_addresses import kind_of, recorded_address
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import other_swarm
@@ -22,7 +23,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.mod
     ArchiveComparison,
     Restoration,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 
 #: Fields of a service that a restore changes itself, to keep tasks on their nodes.
 _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
@@ -61,7 +61,7 @@ def check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> li
         cluster_id = swarm.newest.cluster_id
         if _is_running(cluster_id, infos):
             continue
-        choice = f"-e swarm_archive_cluster_id={cluster_id} (newest point {swarm.newest})"
+        choice = f"{as_options({'swarm_archive_cluster_id': cluster_id})} (newest point {swarm.newest})"
         lines.append(warning(f"The repository also has an earlier swarm. If you mean that one, add {choice}"))
         if any(node.host == host or node.hostname == info.hostname for node in swarm.nodes):
             former.append(choice)
@@ -69,7 +69,7 @@ def check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> li
         raise Refused(
             "choose the swarm to restore",
             f"{other_swarm.describe(host, info)}, and the repository also has an earlier swarm with a host of that name",
-            f"To keep the running swarm, add -e swarm_archive_cluster_id={info.cluster_id} (newest point "
+            f"To keep the running swarm, add {as_options({'swarm_archive_cluster_id': info.cluster_id})} (newest point "
             f"{chosen.points[0]}). To restore the earlier swarm, {host} must leave its own. "
             f"{other_swarm.way_out(host, info)}. Then run this again with {' or '.join(former)}",
         )
@@ -82,7 +82,7 @@ def ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> li
     The name of an archive does not show whether the host was in that swarm, so the host is not told to leave its own.
     """
     choices = [
-        f"-e swarm_archive_cluster_id={cluster_id} (newest archive {name})"
+        f"{as_options({'swarm_archive_cluster_id': cluster_id})} (newest archive {name})"
         for cluster_id, name in fetched.earlier_swarms.items()
         if not _is_running(cluster_id, infos)
     ]
@@ -90,7 +90,7 @@ def ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> li
         return []
     return [
         f"{other_swarm.describe(host, infos[host])}, and there are also archives of an earlier swarm. "
-        f"To keep the running swarm, add -e swarm_archive_cluster_id={fetched.cluster_id} (newest archive "
+        f"To keep the running swarm, add {as_options({'swarm_archive_cluster_id': fetched.cluster_id})} (newest archive "
         f"{fetched.name}). To restore the earlier swarm, add {' or '.join(choices)}."
     ]
 

@@ -83,7 +83,7 @@ def test_a_choice_of_points_that_would_cancel_an_earlier_one_is_refused(monkeypa
     extra = {"swarm_data_points": "web=2"}
     settings = Settings(extra, str, ("restore",), extra)
     if is_refused:
-        with pytest.raises(AnsibleTemplatePluginError, match='{"db": "1", "web": "2"}'):
+        with pytest.raises(AnsibleTemplatePluginError, match="-e swarm_data_points=db=1,web=2"):
             check_extra_vars(settings)
     else:
         check_extra_vars(settings)
@@ -111,7 +111,7 @@ def test_an_unknown_data_variable_is_only_a_warning_even_with_e(variables, expec
 @pytest.mark.parametrize(
     ("arguments", "expected"),
     [
-        (["swarm_data_points=db=1", "swarm_data_points=web=2"], {"swarm_data_points": {"db": "1", "web": "2"}}),
+        (["swarm_data_points=db=1", "swarm_data_points=web=2"], {"swarm_data_points": "db=1,web=2"}),
         (["swarm_data_select=first, second"], {"swarm_data_select": "first, second"}),
     ],
 )

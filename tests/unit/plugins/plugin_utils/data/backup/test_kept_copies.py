@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime
 import json
 import re
+import shlex
 import time
 from pathlib import Path
 from unittest import mock
@@ -145,6 +147,15 @@ def test_it_also_stays_when_the_emptied_volume_is_removed(swarm):
     del swarm.services["db"], swarm.data["w1"]["db"]
     swarm.back_up(keep=LAST_1)
     assert full.id in swarm.ids()
+
+
+def test_ansible_reads_a_path_with_a_blank_from_the_command_of_the_warning(swarm):
+    dummy, emptied = nights(swarm, 20 * MB, 0, keep={})
+    (copy,) = (found for found in emptied.copies if found.source == "db")
+    moved = dataclasses.replace(emptied, copies=[dataclasses.replace(copy, kind="bind mount", source="/srv/my files")])
+    (warning,) = suspect_warnings(moved)
+    dummy, argument, *dummy = shlex.split(warning.partition("quorate.swarm.restore_data")[2])
+    assert json.loads(argument) == {"restore_data": ["/srv/my files"]}
 
 
 def test_the_warning_the_list_and_a_removal_name_it(swarm, monkeypatch):

@@ -13,8 +13,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore_data
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import as_options
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, point_of
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.data.restore.test_live_requests import (
     UNUSED,

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import datetime
-import json
 import re
 import shlex
 import time
@@ -15,6 +14,7 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
@@ -155,7 +155,7 @@ def test_ansible_reads_a_path_with_a_blank_from_the_command_of_the_warning(swarm
     moved = dataclasses.replace(emptied, copies=[dataclasses.replace(copy, kind="bind mount", source="/srv/my files")])
     (warning,) = suspect_warnings(moved)
     dummy, argument, *dummy = shlex.split(warning.partition("quorate.swarm.restore_data")[2])
-    assert json.loads(argument) == {"restore_data": ["/srv/my files"]}
+    assert DataLoader().load(argument) == {"restore_data": ["/srv/my files"]}
 
 
 def test_the_warning_the_list_and_a_removal_name_it(swarm, monkeypatch):

@@ -62,6 +62,7 @@ SLOW_FILES = (
     "operations/moving/test_handover.py",
     "operations/moving/test_node_steps.py",
     "raft/test_salvage.py",
+    "unit/test_malformed_json.py",
     "unit/test_old_controller.py",
 )
 #: "pytest" without arguments also leaves out these suites, which start Ansible or pytest for each test.

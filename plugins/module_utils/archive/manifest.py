@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-import json
 import re
 import typing as t
 
 from ..errors import BadArchive
+from ..parsing.json_documents import BadJson, parse_json
 from ..version import COLLECTION_VERSION
 from .reader import is_safe_path
 
@@ -84,9 +84,9 @@ def _has_form(value: t.Any, form: Form) -> bool:
 def parse_manifest(data: bytes) -> dict[str, t.Any]:
     """Read manifest.json. Raises BadArchive when it is not a manifest that check_manifest accepts."""
     try:
-        manifest = json.loads(data.decode("utf-8"))
-    except (ValueError, RecursionError) as error:
-        raise BadArchive(_READ, f"manifest.json is not JSON ({error})", _DAMAGED) from None
+        manifest = parse_json(data, object, MEMBER)
+    except BadJson as error:
+        raise BadArchive(_READ, f"manifest.json is not JSON that can be read: {error.cause}", _DAMAGED) from None
     return check_manifest(manifest)
 
 

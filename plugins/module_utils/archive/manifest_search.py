@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-import json
 import posixpath
 import typing as t
 
 from ..errors import BadArchive
+from ..parsing.json_documents import BadJson, parse_json
 from . import limits
 from .manifest import MEMBER, STATE, parse_manifest
 from .reader import FILE, ONLY_THE_STATE, ArchiveMember, ArchiveReader
@@ -61,7 +61,7 @@ class ManifestSearch:
 def _is_of_another_tool(data: bytes) -> bool:
     """Whether a file is valid JSON without the fields that mark a manifest of this collection."""
     try:
-        content = json.loads(data)
-    except (ValueError, RecursionError):
+        content = parse_json(data, object, MEMBER)
+    except BadJson:
         return False
     return not isinstance(content, dict) or not {"schema", "unlock_key_fingerprint"}.intersection(content)

@@ -14,7 +14,6 @@ import dataclasses
 import errno
 import functools
 import io
-import json
 import os
 import re
 import signal
@@ -29,6 +28,7 @@ from ..host.children import ending_with_parent
 from ..host.files import sha256_of
 from ..host.time_limit import Observer, TimeLimit, Traffic
 from ..parsing.destinations import parse_repository, without_credentials
+from ..parsing.json_documents import REPLY_SIZE, BadJson, LimitedBuffer, parse_json
 from ..wait import wait_for
 from .lasting_errors import denied_file, recurring_error, rejected_access
 from .proof import rejects_index, says_no_repository, suspects_index, unread_locks
@@ -68,6 +68,7 @@ _ERASE_LINE = "\x1b[2K"
 _TAIL = 16 << 10
 #: Names of variables whose values nobody may see, such as `AWS_SECRET_ACCESS_KEY`.
 _SECRET = re.compile(r"(KEY|PASS|PASSWORD|SAS|SECRET|TOKEN)$")
+_SNAPSHOTS = ([{"id": str, "time?": str, "tags?": ([str], None), "paths?": ([str], None)}], None)
 _ID = re.compile(r"[0-9a-f]{64}")
 _VARIABLES = {
     "repository": "RESTIC_REPOSITORY",
@@ -221,6 +222,15 @@ def _not_started(verb: str, error: OSError) -> SwarmError:
     return CopyFailed(f"run restic {verb}", str(error), remedy)
 
 
+def parse_reply(verb: str, reply: bytes | str, shape: t.Any) -> t.Any:
+    """Parse the JSON that restic has printed. Raises CopyFailed if it has another shape, which proves no damage."""
+    try:
+        return parse_json(reply, shape, f"the reply of restic {verb}", REPLY_SIZE)
+    except BadJson as error:
+        remedy = "Check that the restic on PATH is the real program, or a wrapper that adds no output, and run again"
+        raise CopyFailed(error.attempted, error.cause, remedy) from None
+
+
 class ResticProgram:
     """restic with the environment of one repository.
 
@@ -306,14 +316,14 @@ class ResticProgram:
             raise CopyFailed(attempted, "rclone lists its config, but cannot read it", remedy)
 
     def read(self, command: t.Sequence[str]) -> bytes:
-        """Return what a command prints."""
-        printed = io.BytesIO()
+        """Return what a command prints. Raises OversizedJson if that is too much."""
+        printed = LimitedBuffer(f"the reply of restic {command[0]}", REPLY_SIZE)
         self.run(command, output=printed)
         return printed.getvalue()
 
     def snapshots(self, *options: str) -> list[dict[str, t.Any]]:
         """The snapshots that these options of restic snapshots select, oldest first."""
-        return list(json.loads(self.read(["snapshots", "--json", *options])) or ())
+        return list(parse_reply("snapshots", self.read(["snapshots", "--json", *options]), _SNAPSHOTS) or ())
 
     def listing(self, *options: str) -> Listing:
         """The same as snapshots(), with evidence that none was skipped. The only options are --no-lock and --tag TAGS.

@@ -10,11 +10,11 @@ because several swarms are copied at the same time.
 from __future__ import annotations
 
 import json
-import typing as t
 from pathlib import Path
 
 from ..errors import CopyFailed
 from ..host.files import write_atomically
+from ..parsing.json_documents import BadJson, read_json
 
 VERSION = 1
 
@@ -28,12 +28,12 @@ class SeriesRecord:
     def read(self) -> dict[str, str]:
         """The series by file name; empty without a record. Raises CopyFailed if it is damaged or of another version."""
         try:
-            document = json.loads(self._path.read_bytes())
+            document = read_json(self._path, {"version": int, "copies": {str: str}})
         except FileNotFoundError:
             return {}
-        except ValueError:
+        except BadJson:
             document = None
-        if not _is_record(document):
+        if not document or document["version"] != VERSION:
             raise CopyFailed(
                 "apply retention",
                 f"the copy is stored, but nothing was removed: {self._path} is damaged or from a newer release",
@@ -49,10 +49,3 @@ class SeriesRecord:
         document = {"version": VERSION, "copies": {**copies, name: series}}
         with write_atomically(self._path) as file:
             file.write(json.dumps(document, indent=1).encode() + b"\n")
-
-
-def _is_record(document: t.Any) -> bool:
-    if not isinstance(document, dict) or document.get("version") != VERSION:
-        return False
-    copies = document.get("copies")
-    return isinstance(copies, dict) and all(isinstance(series, str) for series in copies.values())

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
-import json
 import os
 import typing as t
 from pathlib import Path
 
+from ..parsing.json_documents import BadJson, parse_json
+
 _ERROR = '{"message_type":"error"'
+_REPORT = {"error?": ({"message?": str}, None), "item?": (str, None)}
 _ENOENT = 2
 
 
@@ -18,8 +20,8 @@ def only_vanished(stderr: str, directory: Path) -> bool:
     """Whether restic reported errors, and each was for a file that no longer existed. It ran in this directory."""
     lines = [line[line.index(_ERROR) :] for line in stderr.split("\n") if _ERROR in line]
     try:
-        reports = [json.loads(line) for line in lines]
-    except ValueError:
+        reports = [parse_json(line, _REPORT, "an error of restic") for line in lines]
+    except BadJson:
         return False
     return bool(reports) and all(_has_vanished(report, directory) for report in reports)
 

@@ -9,7 +9,6 @@ import contextlib
 import datetime
 import functools
 import itertools
-import json
 import marshal
 import os
 import re
@@ -22,7 +21,7 @@ from pathlib import Path
 from ..host.disk import require_reserve
 from ..parsing.excludes import NOTHING, Excludes
 from .progress import line_by_line
-from .repository import DataRepository
+from .repository import DataRepository, parse_listed_node
 from .trees import OWN_PREFIX
 
 _OWN = OWN_PREFIX.encode()
@@ -154,8 +153,8 @@ def read_snapshot(repository: DataRepository, snapshot: str, take: t.Callable[[S
     """Pass each entry of a snapshot with one tree to a function. Only the paths that pass is_utf8() are in order."""
 
     def parse(line: bytes) -> None:
-        node = json.loads(line.decode(errors="replace"))
-        if "type" in node:  # the first line describes the snapshot
+        node = parse_listed_node(line)
+        if node:
             path = node["path"][1:].partition("/")[2].encode()
             mtime = _nanoseconds(node["mtime"])
             ctime = _nanoseconds(node["ctime"])

@@ -14,6 +14,8 @@ import re
 import tarfile
 import typing as t
 
+from ..parsing.json_documents import parse_json
+
 #: A pull skips a layer that is already unpacked from another blob (moby#49784). Such an image runs, but cannot be exported.
 UNSAVABLE_IMAGE = (
     "Before Engine 29.9.0, the containerd image store can pull an image without all its layers: upgrade, and pull it "
@@ -122,7 +124,7 @@ class ImageArchive:
             size = re.search(rb"(?m)^\d+ size=(\d+)$", content)  # of a layer of 8 GiB or more
             self._next_size = int(size[1]) if size else None
             return content
-        document = json.loads(content)
+        document = parse_json(content, (list, dict), member.name)
         had_names = self._read_manifest(document) if member.name == _MANIFEST else self._read_index(document)
         if not had_names:
             return content

@@ -22,6 +22,7 @@ from pathlib import Path
 from ..engine.storage import LocalData
 from ..host import mounts as mount_table
 from ..host.disk import replace_file
+from ..parsing.json_documents import BadJson, read_json
 from .identity import identity_of
 from .locations import Location, Volumes
 from .trees import is_mount_point, mount_point_of
@@ -178,20 +179,9 @@ def _digest(text: str) -> str:
 def _read(file: Path) -> Lineage | None:
     """Parse a lineage record. A damaged record is ignored, so its data is treated as new."""
     try:
-        fields: t.Any = json.loads(file.read_bytes())
-        if fields["version"] != _VERSION:
-            return None
-        kind, source, identifier, mount = (str(fields[name]) for name in ("kind", "source", "id", "mount"))
-        return Lineage(
-            kind,
-            source,
-            identifier,
-            list(map(str, fields["replaced"])),
-            mount,
-            int(fields.get("chosen", 0)),
-            str(fields.get("directory", "")),
-            str(fields.get("snapshot", "")),
-            list(map(str, fields.get("chosen_for", ()))),
-        )
-    except (FileNotFoundError, ValueError, TypeError, KeyError):
+        fields = read_json(file, Lineage)
+    except (FileNotFoundError, BadJson):
         return None
+    if fields.get("version") != _VERSION or not fields.keys() >= {"mount", "replaced"}:
+        return None
+    return Lineage(**{field.name: fields[field.name] for field in dataclasses.fields(Lineage) if field.name in fields})

@@ -22,12 +22,14 @@ from ..encoding import Json
 from ..errors import Refused
 from ..host.file_lock import try_lock, wait_for_lock
 from ..moment import moment_text
+from ..parsing.json_documents import BadJson, load_json
 from . import progress, workspace
 
 #: The option `run` of the modules that take the lock. With suboptions, ansible-core crashes on a value of another type.
 RUN_OPTION: dict[str, t.Any] = {"run": {"type": "dict"}}
 _RUN_KEYS = ("id", "operation", "controller")
 _VERSION = 1
+_RECORD = {"version": int, "id": str, "operation": str, "controller": str, "since": str, "until?": float}
 #: Seconds to wait for a module. One whose controller has died ends well within them.
 _PATIENCE = 60
 #: Seconds for which a reservation lasts.
@@ -125,13 +127,13 @@ def _recorded(file: t.IO[bytes], *, is_locked: bool) -> Holder | None:
     """The run that the file names. Without a process that holds the lock, only a current reservation counts."""
     file.seek(0)
     try:
-        record = json.loads(file.read())
-        if record["version"] != _VERSION:
-            return None
-        left = math.ceil(record.get("until", 0) - time.time())
-        found = Holder(str(record["id"]), str(record["operation"]), str(record["controller"]), str(record["since"]))
-    except (ValueError, TypeError, KeyError):
+        record = load_json(file, _RECORD, str(file.name))
+    except BadJson:
         return None
+    if record["version"] != _VERSION:
+        return None
+    left = math.ceil(record.get("until", 0) - time.time())
+    found = Holder(record["id"], record["operation"], record["controller"], record["since"])
     if is_locked:
         return found
     if 0 < left <= 2 * _RESERVED_FOR:  # with more, the clock has been set back

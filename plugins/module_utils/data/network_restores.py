@@ -16,6 +16,7 @@ from pathlib import Path
 from ..engine.storage import LocalData
 from ..errors import Refused, SwarmError
 from ..host.disk import replace_file
+from ..parsing.json_documents import BadJson, read_json
 from .locations import Location, Volumes
 
 _VERSION = 1
@@ -38,7 +39,10 @@ def unfinished(volumes: Volumes) -> dict[LocalData, Location]:
     locations = []
     for file in sorted(volumes.root.glob(f"{_PREFIX}*.json")):
         try:
-            locations.append(volumes.locate({**json.loads(file.read_bytes()), "network": True}))
+            locations.append(volumes.locate({**read_json(file, LocalData), "network": True}))
+        except BadJson as error:
+            remedy = "It records an unfinished restore to network storage. Check that data, and then remove the file"
+            raise Refused(error.attempted, error.cause, remedy) from None
         except SwarmError as error:
             remedy = f"{error.remedy}. If that storage is gone for good, remove {file}"
             raise Refused(f"{error.attempted}, which has an unfinished restore", error.cause, remedy) from None

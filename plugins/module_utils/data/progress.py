@@ -15,6 +15,7 @@ import typing as t
 from pathlib import Path
 
 from ..listing import duration_text, size_text
+from ..parsing.json_documents import require_size
 from . import workspace
 
 #: restic's default size of a pack.
@@ -89,12 +90,15 @@ class _Lines(io.RawIOBase):
     def __init__(self, take: t.Callable[[bytes], object]) -> None:
         super().__init__()
         self._take = take
-        self._rest = b""
+        self._rest = bytearray()
 
     def write(self, chunk: t.Any) -> int:
-        *lines, self._rest = (self._rest + chunk).split(b"\n")
-        for line in lines:
-            self._take(line)
+        *ends, beginning = bytes(chunk).split(b"\n")
+        for end in ends:
+            self._take(bytes(self._rest) + end)
+            self._rest.clear()
+        self._rest += beginning
+        require_size(len(self._rest), "a line that restic has printed")
         return len(chunk)
 
 

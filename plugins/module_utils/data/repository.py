@@ -8,7 +8,6 @@ from __future__ import annotations
 import copy
 import dataclasses
 import functools
-import json
 import math
 import os
 import re
@@ -30,11 +29,13 @@ from ..archive.restic_program import (
     ResticProgram,
     bandwidth_options,
     environment_of,
+    parse_reply,
 )
 from ..errors import CopyFailed, Refused
 from ..host.disk import require_reserve
 from ..host.time_limit import Traffic
 from ..parsing.excludes import NOTHING, Excludes, literal
+from ..parsing.json_documents import require_shape
 from . import links, note_tags, selinux
 from .progress import Meter, UploadMeter, line_by_line
 from .restic_version import version_of
@@ -64,6 +65,17 @@ _NO_SCAN = (0, 15)
 _OVERWRITE = (0, 17)
 #: What restic expands or trims in a file of patterns (internal/filter/exclude.go, readPatternsFromFiles).
 _UNSAFE_IN_FILE = re.compile(r"[$\n\r]|\s\Z")
+#: The fields of restic's summary of a backup, in the order of those of DataSnapshot.
+_SUMMARY = {
+    "snapshot_id": str,
+    "total_bytes_processed": int,
+    "data_added": int,
+    "files_unmodified": int,
+    "total_files_processed": int,
+}
+_CHANGE = {"message_type": str, "path": str, "modifier": str}
+_STATISTICS = {"message_type": str, "changed_files": int}
+_NODE = {"path": str, "type": str, "mtime": str, "ctime": str, "size?": int, "mode?": int, "inode?": int}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -258,9 +270,9 @@ class DataRepository:
 
         def take(line: bytes) -> None:
             nonlocal is_whole
-            message = json.loads(line)
+            message = parse_reply("diff", line, (_CHANGE, _STATISTICS))
             is_whole = message["message_type"] == "statistics"
-            if not is_whole and message["modifier"] != "-":
+            if message.get("modifier", "-") != "-":
                 changed.add(message["path"])
 
         self._restic.run(["diff", "--json", "--no-lock", before, after], output=line_by_line(take))
@@ -330,6 +342,15 @@ class DataRepository:
         return ["backup", "--json", "--quiet", *([f"--tag={','.join(self._tags)}"] if self._tags else [])]
 
 
+def parse_listed_node(line: bytes) -> dict[str, t.Any] | None:
+    """Parse a line of DataRepository.list_tree(). None for the first, which describes the snapshot. Raises CopyFailed."""
+    node: dict[str, t.Any] = parse_reply("ls", line.decode(errors="replace"), dict)
+    if "path" not in node:
+        return None
+    require_shape(node, _NODE, "the reply of restic ls")
+    return node
+
+
 class _BackupOutput:
     """Follows what restic backup --json prints."""
 
@@ -339,12 +360,11 @@ class _BackupOutput:
 
     def take(self, line: bytes) -> None:
         if b'"message_type":"summary"' in line:
-            self.summary = json.loads(line[line.index(b"{") :])
+            self.summary = parse_reply("backup", line[max(line.find(b"{"), 0) :], _SUMMARY)
         elif done := re.search(rb'"bytes_done":(\d+)', line):
             self._meter.update(int(done[1]))
 
     def snapshot(self) -> DataSnapshot:
         if not self.summary:
             raise CopyFailed("run restic backup", "it reported no snapshot", "Use restic 0.14 or newer")
-        names = ("snapshot_id", "total_bytes_processed", "data_added", "files_unmodified", "total_files_processed")
-        return DataSnapshot(*(self.summary[name] for name in names))
+        return DataSnapshot(*(self.summary[name] for name in _SUMMARY))

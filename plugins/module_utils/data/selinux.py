@@ -11,10 +11,11 @@ the ACL that it shows on every file.
 from __future__ import annotations
 
 import errno
-import json
 import os
 import re
 from pathlib import Path
+
+from ..archive.restic_program import parse_reply
 
 LABEL = "security.selinux"
 _KEPT = re.compile(
@@ -54,7 +55,7 @@ def apply_label(directory: Path, label: str) -> None:
 
 def has_labels(tree: bytes) -> bool:
     """Whether the top of a snapshot is labelled, by the output of `restic cat tree`."""
-    nodes = json.loads(tree)["nodes"]
+    nodes = parse_reply("cat", tree, {"nodes": [{"extended_attributes?": ([{"name": str}], None)}]})["nodes"]
     return any(attribute["name"] == LABEL for node in nodes for attribute in node.get("extended_attributes") or ())
 
 

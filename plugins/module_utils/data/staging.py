@@ -17,6 +17,7 @@ from pathlib import Path
 
 from ..errors import Refused
 from ..host.disk import replace_file, sync_directory
+from ..parsing.json_documents import read_json, require_shape
 from . import network_restores, trees
 from .incremental.parents import Parents
 from .lineage import lineage_file
@@ -294,10 +295,11 @@ class Staging:
     def _recorded_holes(self) -> set[Path]:
         if not self._has(HOLES):
             return set()
-        record = json.loads(self._read(HOLES))
+        record = read_json(self.workspace.path / HOLES, {"version": int})
         if record["version"] != _HOLES_VERSION:
             cause = "a newer release of this collection was interrupted while it moved the files"
             raise Refused(f"restore {self.location}", cause, "Finish the restore with that release")
+        require_shape(record, {"holes": [str]}, str(self.workspace.path / HOLES))
         return {self.location.path / hole for hole in record["holes"]}
 
     def _has(self, name: str) -> bool:

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from ..errors import Refused
 from ..host.disk import replace_file
+from ..parsing.json_documents import read_json, require_shape
 
 _VERSION = 2
 _FILE = "undo"
@@ -25,12 +26,13 @@ class UndoRecord:
     def read(cls, workspace: Path) -> UndoRecord:
         if not (workspace / _FILE).exists():
             return cls()
-        fields = json.loads((workspace / _FILE).read_bytes())
+        fields = read_json(workspace / _FILE, {"version": int})
         if fields["version"] == 1:  # its data was never read back, so only an overwrite that has begun may rely on it
-            return cls(fields["id"])
-        if fields["version"] != _VERSION:
+            fields["digest"] = ""
+        elif fields["version"] != _VERSION:
             cause = "a newer release of this collection has begun a restore in place"
             raise Refused(f"use {workspace}", cause, "Finish the restore with that release")
+        require_shape(fields, {"id": str, "digest": str}, str(workspace / _FILE))
         return cls(fields["id"], fields["digest"])
 
     def write(self, workspace: Path) -> None:

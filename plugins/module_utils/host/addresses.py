@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 import typing as t
 
 from ..errors import SwarmError
+from ..parsing.json_documents import BadJson, parse_json
 from .daemon import run_checked
 from .runner import Runner
 
@@ -41,8 +41,8 @@ def host_addresses(run: Runner) -> list[HostAddress]:
     attempted = "read the addresses of this host"
     out = run_checked(run, ["ip", "-json", "address"], attempted=attempted, remedy="Install iproute2")
     try:
-        links = json.loads(out)
-    except ValueError as error:
+        links = parse_json(out, [{"addr_info?": ([dict], None)}], "the reply of ip")
+    except BadJson as error:
         raise SwarmError(attempted, "ip -json address printed no JSON", "Install iproute2 4.13 or newer") from error
     addresses = []
     for link in links:

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
 import os
 import re
 import shlex
 import typing as t
 from pathlib import Path
 
+from ..errors import SwarmError
 from . import data_root
 from .daemon import Daemon
 from .runner import Runner
@@ -207,16 +207,15 @@ def _flags(arguments: t.Sequence[str]) -> dict[str, list[str]]:
 def _load(path: Path, *, required: bool) -> tuple[dict[str, t.Any], str]:
     """The settings in a configuration file, and why dockerd cannot load it. An empty file is valid."""
     try:
-        content = path.read_bytes()
-        settings = json.loads(content) if content.strip() else None
+        settings = data_root.read_daemon_json(path)
     except FileNotFoundError:
         return {}, f"{path} does not exist" if required else ""
     except PermissionError:  # dockerd runs as root
         return {}, ""
     except OSError as error:
         return {}, f"{path} cannot be read: {error.strerror}"
-    except (ValueError, RecursionError) as error:
-        return {}, f"{path} is not valid JSON: {error}"
+    except SwarmError as error:
+        return {}, f"{path} is not valid JSON: {error.cause}"
     if settings is not None and not isinstance(settings, dict):
         return {}, f"{path} is not a JSON object"
     return settings or {}, ""

@@ -13,6 +13,7 @@ from pathlib import Path
 
 from ..errors import Refused
 from ..file_names import DOCKER_STATE
+from ..parsing.json_documents import parse_json, require_size
 from .id_ranges import remapped_root
 from .unsupported import unsupported_engine
 
@@ -55,6 +56,18 @@ def unused_states(in_use: Path) -> list[str]:
     return [directory for directory in found.values() if directory]
 
 
+def read_daemon_json(path: Path) -> t.Any:
+    """Parse a configuration file, which dockerd also takes with a byte order mark. None if it is empty.
+
+    Raises:
+        OSError, BadJson, OversizedJson: It cannot be read.
+    """
+    require_size(path.stat().st_size, str(path))
+    content = path.read_bytes()
+    text = content.decode(json.detect_encoding(content), "replace")
+    return parse_json(text, object, str(path)) if text.strip() else None
+
+
 def _configured(definition: str) -> str:
     """The data root that a service definition or its configuration file sets.
 
@@ -63,7 +76,7 @@ def _configured(definition: str) -> str:
     root = _option(definition, "--data-root|--graph|-g")
     remap = _option(definition, "--userns-remap")
     try:
-        settings = dict(json.loads(Path(_option(definition, "--config-file") or DAEMON_JSON).read_bytes()))
+        settings = dict(read_daemon_json(Path(_option(definition, "--config-file") or DAEMON_JSON)))
     except (OSError, ValueError, TypeError):
         settings = {}
     root = root or str(settings.get("data-root") or DEFAULT_DATA_ROOT)

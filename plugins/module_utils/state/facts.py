@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
 import time
 import typing as t
 from pathlib import Path
@@ -19,6 +18,7 @@ from ..address import host_of
 from ..errors import BadArchive, MissingLibrary, SwarmError, WrongKey
 from ..file_names import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY, RAFT, REQUIRED, ROOT_CA
 from ..moment import moment_text
+from ..parsing.json_documents import BadJson, parse_json
 from ..raft import store as raft_store
 from . import certificates, node_keys
 from .inventory import inventory_of_store, position_facts
@@ -300,16 +300,17 @@ class _Reader:
 def parse_docker_state(data: bytes) -> dict[str, t.Any]:
     """Parse docker-state.json, a JSON object (moby/moby daemon/cluster/noderunner.go, nodeStartConfig)."""
     try:
-        return dict(json.loads(data.decode("utf-8")).items())
-    except (ValueError, AttributeError, RecursionError):
+        return dict(parse_json(data, dict, "docker-state.json"))
+    except BadJson:
         raise BadArchive("", "it is not a JSON object: an engine would not start at all", _ANOTHER) from None
 
 
 def parse_known_managers(data: bytes) -> tuple[tuple[str, str], ...]:
     """Parse state.json, which lists the managers to connect to (moby/swarmkit node/node.go, persistentRemotes)."""
     try:
-        return tuple((str(manager["node_id"]), str(manager["addr"])) for manager in json.loads(data.decode("utf-8")))
-    except (ValueError, TypeError, KeyError, RecursionError):
+        managers = parse_json(data, [{"node_id": str, "addr": str}], "state.json")
+        return tuple((manager["node_id"], manager["addr"]) for manager in managers)
+    except BadJson:
         raise BadArchive("", "it is not a list of managers: an engine would not start at all", _ANOTHER) from None
 
 

@@ -13,6 +13,7 @@ import json
 from pathlib import Path
 
 from ..host.disk import replace_file
+from ..parsing.json_documents import BadJson, read_json
 
 FILE_NAME = "quorate-swarm-origin.json"
 _VERSION = 1
@@ -38,10 +39,10 @@ def write(state_directory: Path, origin: StateOrigin) -> None:
 def read(state_directory: Path, node_id: str | None) -> StateOrigin | None:
     """Return the recorded origin. None if it is unreadable, or the host has had another directory or node ID since."""
     try:
-        record = json.loads((state_directory.parent / FILE_NAME).read_bytes())
+        record = read_json(state_directory.parent / FILE_NAME, {"version": int, "inode": int, "origin": StateOrigin})
         if record["version"] != _VERSION or record["inode"] != state_directory.stat().st_ino:
             return None
         origin = StateOrigin(**record["origin"])
-    except (OSError, ValueError, KeyError, TypeError):
+    except (OSError, BadJson, TypeError):
         return None
     return origin if origin.node_id == node_id else None

@@ -16,6 +16,7 @@ from pathlib import Path
 from ..errors import Refused
 from ..host.disk import replace_file
 from ..host.files import translate_os_errors
+from ..parsing.json_documents import read_json, require_shape
 from .network_settings import NetworkSettings
 
 FILE_NAME = "quorate-swarm-rejoin.json"
@@ -45,9 +46,10 @@ def read(state_directory: Path) -> RejoinRecord | None:
     """Return the record of an unfinished rejoin, if there is one. Raises Refused when it cannot be read."""
     path = state_directory.parent / FILE_NAME
     try:
-        stored = json.loads(path.read_bytes())
+        stored = read_json(path, {"version": int})
         if stored["version"] != _VERSION:
             raise Refused(f"read {path}", f"its format version is {stored['version']}", "Upgrade quorate.swarm")
+        require_shape(stored, RejoinRecord, str(path))
         containers = tuple(AttachedContainer(**container) for container in stored["containers"])
         return RejoinRecord(stored["cluster_id"], stored["node_id"], NetworkSettings(**stored["network"]), containers)
     except FileNotFoundError:
@@ -56,7 +58,7 @@ def read(state_directory: Path) -> RejoinRecord | None:
         raise Refused(f"read {path}", error.strerror or str(error), "Run the task with become") from error
     except (ValueError, KeyError, TypeError) as error:
         remedy = "Remove the file, and set the addresses of this host in the inventory"
-        raise Refused(f"read {path}", f"the file is damaged ({error})", remedy) from error
+        raise Refused(f"read {path}", "the file is damaged", remedy) from error
 
 
 def write(state_directory: Path, record: RejoinRecord) -> None:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import errno
-import json
 import os
 import re
 import signal
@@ -22,6 +21,7 @@ from ..address import LOOPBACK
 from ..data.programs import start_program
 from ..data.trees import remove_tree
 from ..errors import CopyFailed, Refused
+from ..parsing.json_documents import parse_json
 from . import channel
 from .rsync import NO_LIMIT
 from .session import Session
@@ -96,7 +96,7 @@ def serve(session: Session, listener: socket.socket, idle_timeout: float) -> Non
 
 def _answer(session: Session, connection: ssl.SSLSocket) -> None:
     with connection, connection.makefile("rb") as stream:
-        request = json.loads(stream.readline(_LONGEST_REQUEST))
+        request = parse_json(stream.readline(_LONGEST_REQUEST), [str], "the request")
         if not request:
             connection.sendall(channel.ACCEPTED)
             return

@@ -24,6 +24,7 @@ from ..data.trees import remove_tree
 from ..errors import Refused
 from ..host.disk import replace_file
 from ..host.requirements import missing_requirement
+from ..parsing.json_documents import read_json
 from ..wait import wait_for
 from .channel import IDENTITY, PEER
 
@@ -80,7 +81,7 @@ class Session:
         replace_file(self.directory / name, json.dumps(value).encode())
 
     def read(self, name: str) -> t.Any:
-        return json.loads((self.directory / name).read_bytes())
+        return read_json(self.directory / name, object)
 
     def start_worker(self, work: t.Callable[[], None], *, inherited: t.Collection[int] = ()) -> None:
         """Run a function in a process that outlives the module. It keeps only the `inherited` file descriptors."""

@@ -155,8 +155,7 @@ class Move:
         if not labels or MOVE not in labels:
             return None
         try:
-            is_first_version = json.loads(labels[MOVE])["version"] == 1
-            return _move_of(json_record(labels[MOVE], 1 if is_first_version else _VERSION))
+            return _move_of(json_record(labels[MOVE], Move, 1, _VERSION))
         except PARSE_ERRORS as error:
             raise Refused(f"read the label {MOVE} of the swarm", UNREADABLE, "Use the release that wrote it") from error
 

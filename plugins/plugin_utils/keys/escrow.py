@@ -19,6 +19,11 @@ from ansible import constants
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEscrow, Refused, WrongKey
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.json_documents import (
+    BadJson,
+    parse_json,
+    require_shape,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import trimmed
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowEntry
@@ -97,13 +102,14 @@ def load(text: str | None) -> list[EscrowedKey]:
     attempted = "read the escrow"
     remedy = "Inspect the escrow, and restore an undamaged copy"
     try:
-        content = _in_current_layout(json.loads(text))
-        found = [dict(entry) for entry in content["unlock_keys"]]
-    except KeyError, RecursionError, TypeError, ValueError:
+        content = _in_current_layout(parse_json(text, object, "the escrow"))
+        require_shape(content, {"unlock_keys": [{"retired?": (str, None)}]}, "the escrow")
+    except BadJson:
         raise BadEscrow(attempted, "its content is not JSON with a list of unlock keys", remedy) from None
     if content.get("schema") != SCHEMA:
         cause = f"its schema is not {SCHEMA}, which this version of the collection requires"
         raise BadEscrow(attempted, cause, "Use the version of quorate.swarm that wrote it, or a newer one")
+    found = content["unlock_keys"]
     entries = []
     for place, raw in enumerate(found, 1):
         entry = entry_of(raw.get("cluster_id"), raw.get("key"))
@@ -141,7 +147,7 @@ def _in_current_layout(content: t.Any) -> t.Any:
 def dump(entries: t.Iterable[EscrowedKey], *, over: str | None = None) -> str:
     """Serialize an escrow. The old content's version is kept for stores with compare-and-swap."""
     content: dict[str, t.Any] = {"schema": SCHEMA, "unlock_keys": [dataclasses.asdict(entry) for entry in entries]}
-    version = _in_current_layout(json.loads(over)).get("version") if over else None
+    version = _in_current_layout(parse_json(over, (dict, list), "the escrow")).get("version") if over else None
     return json.dumps({**content, **({} if version is None else {"version": version})}, indent=2) + "\n"
 
 

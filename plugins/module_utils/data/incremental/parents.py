@@ -15,9 +15,11 @@ import typing as t
 from pathlib import Path
 
 from ...host.disk import replace_file
+from ...parsing.json_documents import OversizedJson, read_json
 from .timestamps import ClockIdentity
 
 _VERSION = 1
+_PARENT = {"snapshot": str, "barrier": int, "doubts": [[int]], "read_at": int, "clock": [(str, int)]}
 #: In the data root, with one file for each tree.
 _DIRECTORY = "quorate-swarm-parents"
 #: A tree that is backed up to several repositories has a parent in each.
@@ -75,20 +77,14 @@ class Parents:
         return [status.st_dev, status.st_ino]
 
     def _read(self) -> list[Parent]:
-        with contextlib.suppress(OSError, ValueError, TypeError, KeyError):
-            record = json.loads(self._file.read_bytes())
+        with contextlib.suppress(OSError, ValueError, OversizedJson):  # without parents, every file is read
+            record = read_json(self._file, {"version": int, "root": [int], "parents": [_PARENT]})
             if record["version"] == _VERSION and record["root"] == self._root:
                 return list(map(_parse, record["parents"]))
         return []
 
 
 def _parse(fields: t.Mapping[str, t.Any]) -> Parent:
-    doubts = [(int(first), int(last)) for first, last in fields["doubts"]]
+    doubts = [(first, last) for first, last in fields["doubts"]]
     (boot, booted_at) = fields["clock"]
-    return Parent(
-        str(fields["snapshot"]),
-        int(fields["barrier"]),
-        doubts,
-        int(fields["read_at"]),
-        ClockIdentity(boot, int(booted_at)),
-    )
+    return Parent(fields["snapshot"], fields["barrier"], doubts, fields["read_at"], ClockIdentity(boot, int(booted_at)))

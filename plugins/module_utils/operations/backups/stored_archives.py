@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
 import os
 import posixpath
 from pathlib import Path
@@ -17,7 +16,7 @@ from ...archive.listing import renamed_archives
 from ...archive.manifest import ENCRYPTED, cluster_of_name, time_of_name
 from ...archive.places import Directory
 from ...archive.restic import TAG
-from ...archive.restic_program import OPEN_TIMEOUT, ResticProgram, environment_of
+from ...archive.restic_program import OPEN_TIMEOUT, ResticProgram, environment_of, parse_reply
 from ...archive.retention import archive_copies
 from ...archive.verification import verify
 from ...errors import BadArchive, SwarmError
@@ -63,7 +62,8 @@ def _in_repository(restic: ResticProgram) -> StoredArchives:
     """Describe the archives in a restic repository. restic find reports the sizes in all snapshots at once."""
     listing = restic.with_timeout(OPEN_TIMEOUT).listing("--no-lock", "--tag", TAG)
     names = {posixpath.basename(path) for snapshot in listing.snapshots for path in snapshot.get("paths") or ()}
-    hits = json.loads(restic.read(["find", "--json", "--no-lock", "--tag", TAG, "swarm_*"]))
+    reply = restic.read(["find", "--json", "--no-lock", "--tag", TAG, "swarm_*"])
+    hits = parse_reply("find", reply, [{"matches": [{"path": str, "size?": int}]}])
     sizes = {posixpath.basename(match["path"]): match.get("size", 0) for hit in hits for match in hit["matches"]}
     archives = [
         StoredArchive(name, cluster_of_name(name), time_of_name(name), sizes.get(name))

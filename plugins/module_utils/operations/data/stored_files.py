@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-import json
 import re
 import stat
-import tempfile
 import typing as t
 from pathlib import Path
 
-from ...data.repository import DataRepository
+from ...data.progress import line_by_line
+from ...data.repository import DataRepository, parse_listed_node
 from ...encoding import Json
 from ...errors import Refused
 from ...results.data_files import StoredFile, StoredFiles
@@ -32,17 +31,16 @@ def list_files(repository: DataRepository, snapshot: str, entry: str, paths: t.S
     root = Path("/", entry)
     listed = StoredFiles()
     missing = {str(root / path): path for path in paths or ["."]}
-    with tempfile.TemporaryFile() as printed:  # a volume may have millions of files
-        repository.list_tree(snapshot, list(map(Path, missing)), printed)
-        printed.seek(0)
-        for node in map(json.loads, printed):
-            if "path" not in node:  # the snapshot itself
-                continue
+
+    def take(line: bytes) -> None:
+        if node := parse_listed_node(line):
             missing.pop(node["path"], None)
             listed.total += 1
             listed.size += node.get("size", 0)
             if len(listed.files) < most:
                 listed.files.append(_described(node, root))
+
+    repository.list_tree(snapshot, list(map(Path, missing)), line_by_line(take))  # a volume may have millions of files
     if missing:
         raise not_in_copy(list(missing.values()))
     return listed

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import socket
 import typing as t
 from pathlib import Path
@@ -21,6 +20,7 @@ from ...engine.host_storage import HostStorage, TaskContainer
 from ...errors import Unreachable, Unsettled
 from ...module import Host
 from ...moment import moment
+from ...parsing.json_documents import read_json
 from ...workloads.workload import shared_storage, volumes_of
 
 _LABEL = "com.docker.swarm."
@@ -103,9 +103,10 @@ def _bound_by_tasks(containers: t.Iterable[Json]) -> list[str]:
 
 def _stored_containers(root: Path) -> t.Iterator[TaskContainer]:
     """The task containers of a stopped engine (moby container/container.go)."""
+    shape = {"Created": str, "Config": {"Labels": ({str: str}, None)}, "HasBeenStartedBefore": bool}
     for path in sorted(root.glob("containers/*/config.v2.json")):
-        with contextlib.suppress(OSError, ValueError, KeyError):  # the engine skips a damaged container too
-            config = json.loads(path.read_bytes())
+        with contextlib.suppress(OSError, ValueError):  # the engine skips a damaged container too
+            config = read_json(path, shape)
             created = int(moment(f"{config['Created'][:19]}Z"))
             found = _container(config["Config"]["Labels"] or {}, created, running=False)
             if found is not None and config["HasBeenStartedBefore"]:

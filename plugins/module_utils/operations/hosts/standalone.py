@@ -25,6 +25,7 @@ from ...errors import EngineError, Refused, SwarmError, Unreachable, Unsettled
 from ...host.disk import replace_file
 from ...host.files import translate_os_errors
 from ...module import Host
+from ...parsing.json_documents import BadJson, read_json, require_shape
 from ...redaction import redacted
 from ...results.engine import ContainerStarts
 from ...wait import watch
@@ -140,15 +141,16 @@ def recorded_containers(host: Host) -> list[Container]:
     """The content of the record. Raises Refused if it is damaged or of a newer format."""
     path = _path(host)
     try:
-        record = json.loads(path.read_bytes())
+        record = read_json(path, {"version": int})
         if record["version"] != VERSION:
             raise ValueError(f"format version {record['version']} is not supported")
+        require_shape(record, {"containers": [Container]}, str(path))
         return [Container(**entry) for entry in record["containers"]]
     except (FileNotFoundError, NotADirectoryError, PermissionError):  # only root stops engines
         return []
-    except (OSError, ValueError, KeyError, TypeError) as error:
+    except (OSError, ValueError, TypeError) as error:
         remedy = "Start the containers that it lists with 'docker start', then delete the file"
-        raise Refused(f"read {path}", str(error), remedy) from error
+        raise Refused(f"read {path}", error.cause if isinstance(error, BadJson) else str(error), remedy) from error
 
 
 def _interrupted(host: Host) -> list[Container]:

@@ -19,6 +19,7 @@ from ...errors import EngineError
 from ...host.disk import replace_file
 from ...host.mounts import Mounts
 from ...module import Host
+from ...parsing.json_documents import BadJson, read_json
 from ...workloads.workload import volumes_of
 
 #: In the data root (docs/reference/labels_and_host_files.md).
@@ -75,8 +76,8 @@ def remember_mount_points(host: Host, *, drained: bool) -> list[str]:
     """Record and return data_mount_points(). A drained node has no tasks to show them, so its earlier record counts."""
     file = host.state.path.with_name(_RECORD)
     recorded: list[str] = []
-    with contextlib.suppress(FileNotFoundError, ValueError, TypeError, KeyError):
-        recorded = json.loads(file.read_bytes())["mount_points"]
+    with contextlib.suppress(FileNotFoundError, BadJson):
+        recorded = read_json(file, {"mount_points": [str]})["mount_points"]
     if drained or not host.daemon.active_for():
         return recorded
     points = data_mount_points(host.engine)

@@ -18,6 +18,7 @@ from ...errors import CopyFailed, Refused
 from ...host.critical import uninterrupted
 from ...host.disk import replace_file
 from ...module import Host
+from ...parsing.json_documents import read_json
 from ...results.data_move import DataMoveResult, Origin
 from ...transfer.rsync import Route, RsyncMirror
 from ...transfer.session import Session
@@ -169,7 +170,7 @@ class MoveTarget:
         return self._outer[min(self._outer)].workspace.path / "origins"
 
     def _origins(self) -> list[Origin]:
-        return [Origin(**fields) for fields in json.loads(self._origins_file.read_bytes())]
+        return [Origin(**fields) for fields in read_json(self._origins_file, [Origin])]
 
     def _set_aside(self) -> list[str]:
         return [arrival.set_aside for arrival in self._outer.values() if arrival.was_moved and arrival.set_aside]

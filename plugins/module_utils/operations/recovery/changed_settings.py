@@ -15,6 +15,8 @@ import typing as t
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import SETTINGS_NOTE
+from ...errors import Refused
+from ...parsing.json_documents import BadJson, parse_json
 
 
 @contextlib.contextmanager
@@ -35,6 +37,15 @@ def change_settings_temporarily(engine: Engine, section: str, change: t.Mapping[
     put_back(engine)
 
 
+def parse_note(value: str) -> Json:
+    """Parse the label with the usual settings, by their section of the spec. Raises Refused."""
+    try:
+        return dict(parse_json(value, {str: dict}, f"the label {SETTINGS_NOTE} of the swarm"))
+    except BadJson as error:
+        remedy = "Check the heartbeat period and the raft settings in docker info, and remove the label through the Engine API"
+        raise Refused(error.attempted, error.cause, remedy) from None
+
+
 def are_changed(engine: Engine) -> bool:
     """Whether an interrupted run has left settings changed."""
     return SETTINGS_NOTE in (engine.swarm()["Spec"].get("Labels") or {})
@@ -45,6 +56,6 @@ def put_back(engine: Engine) -> bool:
     labels = dict(engine.swarm()["Spec"].get("Labels") or {})
     if SETTINGS_NOTE not in labels:
         return False
-    usual = {**json.loads(labels.pop(SETTINGS_NOTE)), "Labels": labels}
+    usual = {**parse_note(labels.pop(SETTINGS_NOTE)), "Labels": labels}
     engine.update_swarm(lambda spec: {**spec, **usual}, attempted="restore the original swarm settings")
     return True

@@ -17,6 +17,7 @@ from ...engine.model import SETTINGS_NOTE, Node
 from ...raft import edits
 from ...raft.protobuf import Region
 from ...raft.workloads import StoredWorkloads, api_cluster_spec, api_node
+from .changed_settings import parse_note
 
 _SLOW_SECONDS = 30
 
@@ -39,6 +40,6 @@ def _is_fast(cluster: Region) -> bool:
 
 def _slowed(cluster: Region) -> bytes:
     spec = api_cluster_spec(cluster)
-    of_interrupted_run = json.loads(spec["Labels"].get(SETTINGS_NOTE, "{}"))
+    of_interrupted_run = parse_note(spec["Labels"].get(SETTINGS_NOTE, "{}"))
     note = json.dumps({"Dispatcher": spec["Dispatcher"], **of_interrupted_run})
     return edits.change_heartbeat(cluster, seconds=_SLOW_SECONDS, labels={**spec["Labels"], SETTINGS_NOTE: note})

@@ -10,12 +10,12 @@ of that section. New notes are labels of the swarm, see changed_settings.py.
 from __future__ import annotations
 
 import dataclasses
-import json
 import typing as t
 from pathlib import Path
 
 from ...engine.client import Engine
 from ...errors import SwarmError
+from ...parsing.json_documents import read_json
 
 
 @dataclasses.dataclass(frozen=True)
@@ -63,13 +63,13 @@ def _read(path: Path) -> _SavedSettings | None:
         "and remove the file"
     )
     try:
-        note = _SavedSettings(**json.loads(path.read_text(encoding="utf-8")))
+        note = _SavedSettings(**read_json(path, _SavedSettings))
     except FileNotFoundError:
         return None
     except OSError as error:
         raise SwarmError(attempted, error.strerror or str(error), remedy) from error
     except (ValueError, TypeError) as error:
         raise SwarmError(attempted, "the file is damaged", remedy) from error
-    if note.section not in ("Raft", "Dispatcher") or not isinstance(note.usual, dict):
+    if note.section not in ("Raft", "Dispatcher"):
         raise SwarmError(attempted, "the file is damaged", remedy)
     return note

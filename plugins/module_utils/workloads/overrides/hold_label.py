@@ -72,7 +72,7 @@ class Hold:
 
 def _parse(value: str) -> tuple[Hold, dict[str, t.Any]]:
     """Return the hold, and the settings that it has replaced."""
-    record = json_record(value, VERSION, node=str, since=str)
+    record = json_record(value, Hold, VERSION)
     fields = {field.name: record[field.name] for field in dataclasses.fields(Hold) if field.name in record}
     for name in ("tasks", "slots", "constraints"):
         fields[name] = tuple(fields.get(name, ()))

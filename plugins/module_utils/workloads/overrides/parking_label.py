@@ -74,7 +74,7 @@ class Parking:
 
 
 def _parse(value: str) -> Parking:
-    record = json_record(value, VERSION, slots=list, blocked=bool, platforms=list)
+    record = json_record(value, Parking, VERSION)
     slots = tuple(ParkedSlot(**slot) for slot in record["slots"])
     return Parking(slots, record["blocked"], tuple(record["platforms"]), bool(record.get("unawaited")))
 

@@ -38,7 +38,7 @@ class Placing:
 
 
 def _parse(value: str) -> Placing:
-    record = json_record(value, VERSION, replicas=int, placement=dict, nodes=dict)
+    record = json_record(value, {"replicas": int, "placement": dict, "nodes": {str: str}}, VERSION)
     nodes = {int(slot): node for slot, node in record["nodes"].items()}
     return Placing(record["replicas"], record["placement"], nodes)
 

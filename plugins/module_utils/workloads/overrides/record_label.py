@@ -8,12 +8,12 @@ One rule holds for all such labels: one that is damaged, or has an unknown versi
 
 from __future__ import annotations
 
-import json
 import shlex
 import typing as t
 
 from ...encoding import Json
 from ...errors import Refused
+from ...parsing.json_documents import parse_json
 
 Record = t.TypeVar("Record")
 
@@ -43,12 +43,9 @@ def unreadable_remedy(spec: Json, label: str) -> str:
     return f"Use the release that wrote it. Or check the replicas and the placement of the service, and run: {command}"
 
 
-def json_record(value: str, version: int, **required: type) -> dict[str, t.Any]:
-    """Parse a JSON object with this version and these typed fields. Raises one of PARSE_ERRORS."""
-    record: dict[str, t.Any] = json.loads(value)
-    if record["version"] != version:
+def json_record(value: str, shape: t.Any, *versions: int) -> dict[str, t.Any]:
+    """Parse a JSON object of this shape and one of these versions. Raises one of PARSE_ERRORS."""
+    record: dict[str, t.Any] = parse_json(value, shape, "the label")
+    if record["version"] not in versions:
         raise ValueError("unknown version")
-    for name, kind in required.items():
-        if not isinstance(record[name], kind):
-            raise TypeError(name)
     return record

@@ -27,7 +27,7 @@ _NOTES = ("choice", "activity", "former_nodes", "former_constraints", "replicas"
 
 
 def _record_of(spec: Json) -> Json | None:
-    return read_label(spec, RESTORING, lambda value: json_record(value, _VERSION, point=str, nodes=list))
+    return read_label(spec, RESTORING, lambda value: json_record(value, {"point": str, "nodes": [str]}, _VERSION))
 
 
 def restored_point(spec: Json) -> str:

@@ -11,7 +11,6 @@ from __future__ import annotations
 import contextlib
 import errno
 import fcntl
-import json
 import math
 import os
 import shutil
@@ -24,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
     REBUILD_INDEX,
     ResticFailed,
     ResticProgram,
+    parse_reply,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_directory
@@ -282,8 +282,9 @@ def _is_lock_of_a_node(lock: Path, restic: ResticProgram) -> bool:
     It is stale because no upload is running, but would block the removal of points for half an hour.
     """
     try:
-        content = json.loads(restic.read(["cat", "--no-lock", "lock", lock.name]))
-    except CopyFailed:  # its owner has removed it
+        reply = restic.read(["cat", "--no-lock", "lock", lock.name])
+        content = parse_reply("cat", reply, {"exclusive": bool, "hostname": str})
+    except CopyFailed:  # its owner has removed it, or it may be anybody's
         return False
     return not content["exclusive"] and content["hostname"] != os.uname().nodename
 

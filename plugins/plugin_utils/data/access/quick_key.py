@@ -19,9 +19,14 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import READ_CONFIG, ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    READ_CONFIG,
+    ResticProgram,
+    parse_reply,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import replace_file
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.json_documents import parse_json, require_size
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import KEYS, files_of
 
 try:
@@ -58,7 +63,7 @@ def add_quick_key(repository: Path, password: str, restic_at: t.Callable[[Path],
     if not HAS_CRYPTOGRAPHY or not keys or any(key.get("username") == _NAME for key in keys):
         return
     with contextlib.suppress(OSError, SwarmError, UnsupportedAlgorithm, ValueError):
-        master = json.loads(restic_at(repository).read(["cat", "masterkey", "--no-lock", "--quiet"]))
+        master = parse_reply("cat", restic_at(repository).read(["cat", "masterkey", "--no-lock", "--quiet"]), dict)
         content = _key_file(json.dumps(master, sort_keys=True).encode(), password.encode())
         name = Path(KEYS, hashlib.sha256(content).hexdigest())
         with tempfile.TemporaryDirectory(prefix="quorate-swarm-") as view:
@@ -74,11 +79,12 @@ def _intact_keys(repository: Path) -> dict[str, dict[str, t.Any]]:
     """Read the key files whose content matches the SHA-256 in their name."""
     keys = {}
     with contextlib.suppress(OSError):  # restic reports a directory that cannot be searched
-        for path, dummy in files_of(repository, KEYS):
-            with contextlib.suppress(OSError, ValueError):
+        for path, status in files_of(repository, KEYS):
+            with contextlib.suppress(OSError, SwarmError):
+                require_size(status.st_size, str(path))
                 content = path.read_bytes()
                 if hashlib.sha256(content).hexdigest() == path.name:
-                    keys[path.name] = json.loads(content)
+                    keys[path.name] = parse_json(content, dict, str(path))
     return keys
 
 

@@ -20,6 +20,12 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.json_documents import (
+    REPLY_SIZE,
+    BadJson,
+    OversizedJson,
+    load_json,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import USER, Server
 
 #: The paths of one repository. No other is passed on, so that a reader cannot reach the one beside it.
@@ -67,8 +73,9 @@ def list_files(port: int, password: str, directory: str) -> dict[str, int]:
             answer = connection.getresponse()
             if answer.status != 200:
                 raise OSError(f"the storage answered HTTP {answer.status}")
-            return {entry["name"]: entry["size"] for entry in json.load(answer)}
-        except (http.client.HTTPException, ValueError, TypeError, KeyError) as error:
+            entries = load_json(answer, [{"name": str, "size": int}], "the listing", REPLY_SIZE)
+            return {entry["name"]: entry["size"] for entry in entries}
+        except (http.client.HTTPException, BadJson, OversizedJson) as error:
             raise OSError(f"the storage sent no listing of protocol version 2: {error}") from error
 
 
@@ -118,8 +125,8 @@ class _Relay(http.server.ThreadingHTTPServer):
             with self.ask("GET", f"{directory or '/keys'}/", _LISTING) as answer:
                 if answer.status != 200:
                     return False
-                entries = json.load(answer) or ()
-        except OSError, http.client.HTTPException, ValueError:
+                entries = load_json(answer, ([({"name": str}, str)], None), "the listing", REPLY_SIZE) or ()
+        except OSError, http.client.HTTPException, ValueError, OversizedJson:
             return False
         names = {entry["name"] if isinstance(entry, dict) else entry for entry in entries}  # protocol version 2 or 1
         return bool(names) and name not in names if directory else not names

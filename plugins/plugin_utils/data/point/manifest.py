@@ -10,7 +10,6 @@ import dataclasses
 import enum
 import functools
 import hashlib
-import json
 import re
 import typing as t
 
@@ -19,6 +18,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.image_reference import ImageReference
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.json_documents import (
+    REPLY_SIZE,
+    BadJson,
+    parse_json,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import StoredData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import Revision, StandaloneContainer
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup, EngineUse
@@ -422,10 +426,10 @@ class Point:
 
     @classmethod
     def parse(cls, text: bytes, name: str) -> Point:
-        """Parse a manifest. Raises BadArchive."""
+        """Parse a manifest. Raises BadArchive, or OversizedJson for one that may be sound."""
         attempted = f"read the manifest of recovery point {name}"
         try:
-            document = json.loads(text)
+            document = parse_json(text, {"version": int}, f"the manifest of recovery point {name}", REPLY_SIZE)
             version = document["version"]
             if version not in (1, VERSION):
                 cause = f"it has version {version}, and this release reads versions 1 and {VERSION}"
@@ -433,7 +437,8 @@ class Point:
             point = decode(cls, document, "manifest")
             return _completed(point) if version == 1 else point
         except (ValueError, TypeError, KeyError, BadResult) as error:
-            raise BadArchive(attempted, f"it is damaged ({error})", "Choose another recovery point") from None
+            problem = error.cause if isinstance(error, BadJson) else error
+            raise BadArchive(attempted, f"it is damaged ({problem})", "Choose another recovery point") from None
 
     @property
     def is_complete(self) -> bool:

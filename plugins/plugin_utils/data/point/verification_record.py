@@ -6,12 +6,16 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.json_documents import (
+    REPLY_SIZE,
+    BadJson,
+    parse_json,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 VERSION = 1
@@ -51,14 +55,15 @@ class VerificationRecord:
         """Parse a record. Raises BadArchive if it is damaged, and Refused if a later release wrote it."""
         attempted = f"read the verification record of swarm {cluster_id}"
         try:
-            document = json.loads(text)
+            document = parse_json(text, {"version": int}, f"the verification record of swarm {cluster_id}", REPLY_SIZE)
             if document["version"] != VERSION:
                 cause = f"it has version {document['version']}, and this release reads version {VERSION}"
                 raise Refused(attempted, cause, "Use the release of quorate.swarm that wrote it")
             return decode(cls, document, "record")
         except (ValueError, TypeError, KeyError, BadResult) as error:
             remedy = "To replace it: ansible-playbook quorate.swarm.verify_backup -e verify_backup_data=true"
-            raise BadArchive(attempted, f"it is damaged ({error})", remedy) from None
+            problem = error.cause if isinstance(error, BadJson) else error
+            raise BadArchive(attempted, f"it is damaged ({problem})", remedy) from None
 
     @property
     def failed_archives(self) -> set[str]:

@@ -18,6 +18,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.json_documents import (
+    REPLY_SIZE,
+    BadJson,
+    parse_json,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import serial_of, tag_value, with_tags
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import (
@@ -27,7 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import ID, find_losses, read_file
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.nightly_check import find_new_losses
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 _TAGS = f"quorate-swarm-damage,version={VERSION}"
 _FILE = "damage.json"
@@ -68,8 +73,8 @@ class DamageCheck:
             if not shows_damage(error):
                 raise
             return RepositoryDamage()
-        with contextlib.suppress(SwarmError, ValueError):
-            return decode(RepositoryDamage, json.loads(text))
+        with contextlib.suppress(BadJson, BadResult):
+            return decode(RepositoryDamage, parse_json(text, dict, "the record of damage", REPLY_SIZE))
         return RepositoryDamage()
 
     def recheck(self) -> None:

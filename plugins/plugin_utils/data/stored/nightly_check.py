@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_cache
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import replace_file
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.json_documents import read_json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.snapshot_view import SnapshotView, open_view
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import CHECK, Losses, find_losses
@@ -54,7 +55,7 @@ def find_new_losses(repository: Repository) -> Losses:
     view = None
     with contextlib.suppress(SwarmError, OSError, ValueError), contextlib.ExitStack() as stack:
         view = stack.enter_context(open_view(repository))
-        passed = decode(PassedCheck, json.loads((directory / _RECORD).read_bytes()))
+        passed = decode(PassedCheck, read_json(directory / _RECORD, dict))
         if passed.holds_for(view):
             address = view.show(view.snapshots.difference(passed.snapshots))
             _link_checked_index(directory, passed)

@@ -88,6 +88,7 @@ PACK, OTHER = "a" * 64, "b" * 64
         (f"/data/{PACK}", {}, 502),
         ("/index/", {}, 502),
         ("/config", {"/keys/": []}, 404),
+        ("/config", {"/keys/": {}}, 502),
         ("/config", {"/keys/": [{"name": OTHER, "size": 1}]}, 502),
     ],
 )

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import BACKUP, is_named
@@ -27,6 +28,7 @@ def standalone_notes(selection: DataSelection) -> t.Iterator[str]:
         return
     swarm = selection.swarm
     policy = swarm.workloads.policy
+    selected = [selector.text for selector in selection.selectors]
     for node_id, facts in swarm.facts.items():
         stored = (item.path for item in (*selection.wanted, *selection.optional) if item.node.id == node_id)
         settled = [*stored, *facts.remotes, *policy.disposable, *policy.shared]
@@ -35,10 +37,11 @@ def standalone_notes(selection: DataSelection) -> t.Iterator[str]:
                 is_settled = is_named(path, settled) or is_named(facts.links.get(path, ""), settled)
                 if path.startswith("/") and not is_settled and not swarm.is_system_path(path, node_id):
                     entry = f"{path}/." if swarm.has_mount_in(path) else path
+                    entries = json.dumps([*selected, entry], ensure_ascii=False)  # a new list replaces the default
                     yield (
                         f"{path} on {swarm.nodes[node_id].hostname}, to which the standalone container {container.name} "
-                        f"can write, is not backed up. Add {entry} to swarm_data_select, or list the path in "
-                        "swarm_disposable_volumes"
+                        f"can write, is not backed up. Add {entry} to swarm_data_select, as in {entries}, or list the "
+                        "path in swarm_disposable_volumes"
                     )
 
 

@@ -48,6 +48,7 @@
       ansible.builtin.include_role:
         name: quorate.swarm.verify_backup
       vars:
+        verify_backup_data: false # weekly.yml tests the data
         verify_backup_newest: 1
       when: archives.matched > 0
 

@@ -124,8 +124,8 @@ class Controller:
         shutil.rmtree(self._directory / repository, ignore_errors=True)
         shutil.copytree(self._template, self._directory / repository)
 
-    def backup_data(self, repository: str, service: str = "db") -> float:
-        return self._playbook("backup_data", repository, {"swarm_data_select": [f"service/{service}"]})
+    def backup_data(self, repository: str, service: str = "db", **variables: Any) -> float:
+        return self._playbook("backup_data", repository, {"swarm_data_select": [f"service/{service}"], **variables})
 
     def restore_data(self, repository: str, service: str = "db") -> float:
         variables = {"restore_data": [f"service/{service}"], "restore_data_confirmed": True}

@@ -113,7 +113,7 @@ def demonstrate(lab: Lab) -> None:
     show(m1.docker("node", "ls"))
     show(m1.docker("service", "ls"))
 
-    say("Write to the SQLite database of the service db, which has the label quorate.swarm.backup=true")
+    say("Write to the SQLite database of the service db")
     sql(w1, ORDERS)
     rows = orders(w1)
 

@@ -44,7 +44,8 @@ def test_nfs_volumes_are_restored_while_the_engine_has_unmounted_them(runner: Ru
         for name in _LABELS:
             services.container(host, name)
 
-        guests.play(runner, lab, "backup_data", repository.variables())
+        without_image = {"swarm_accepted_findings": ["recovery_gap:dumped:image"]}
+        guests.play(runner, lab, "backup_data", {**repository.variables(), **without_image})
         (point,) = repository.points()
         copies = {each["source"]: (each["method"], each["options"]) for each in repository.manifest(point)["copies"]}
         assert copies == {"files": ("pause", {}), "live": ("live", {}), "dumped": ("dump", {})}

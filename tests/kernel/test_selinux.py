@@ -38,8 +38,7 @@ def types_on(host):
 def test_labels_survive_a_restore_and_a_move(runner, tmp_path):
     site = {
         **Repository(str(tmp_path / "repository")).variables(),
-        "swarm_data_select": "all",
-        "swarm_data_bind_mounts": True,
+        "swarm_accepted_findings": ["recovery_gap:dumped:image"],
     }
     with borrowed_lab(f"{engine_under_test()}+kernel+selinux") as lab:
 

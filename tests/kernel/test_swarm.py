@@ -233,7 +233,7 @@ def test_tasks_on_nfs_volumes_move_without_leaving_data(swarm: Swarm, tmp_path: 
 
         ask(manager, "POST", "/volumes/create", {"Name": "plain"})
         manager.run("echo kept > /var/lib/docker/volumes/plain/_data/file")
-        swarm.run("backup_data", swarm_data_select=["all"], **repository.variables())
+        swarm.run("backup_data", **repository.variables())
     (point,) = repository.points()
     assert point.is_complete
     assert [copy["source"] for copy in repository.manifest(point)["copies"]] == ["plain"]

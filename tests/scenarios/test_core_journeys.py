@@ -119,7 +119,7 @@ def test_with_a_recovery_point(lab_factory, tmp_path):
         damage.in_task(lab.host("w1"), "shop", "echo 42 > /data/orders")
         user = User(lab, tmp_path)
         places = {"swarm_copies": [str(tmp_path / "archives")], "swarm_data_repository": str(tmp_path / "data")}
-        user.configure(**places, swarm_data_select=["all"], backup_hosts=["m2"])
+        user.configure(**places, backup_hosts=["m2"])
         user.type(f"{PLAY}prepare")
         (point,) = set(re.findall(r"[Rr]ecovery point (\d{8}T\d{6}Z)", user.type(f"{PLAY}backup_data")))
         plan = lose_and_restore(lab, user)

@@ -91,7 +91,7 @@ class Example:
         return run
 
     def verify(self, **variables):
-        run = self.run("verify_backup", verify_backup_data=True, verify_backup_host="m1", **variables)
+        run = self.run("verify_backup", verify_backup_host="m1", **variables)
         (volume,) = run.stats["quorate_verify_backup"]["data"]
         return volume
 

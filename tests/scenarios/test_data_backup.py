@@ -53,7 +53,11 @@ class Site:
 
     def back_up(self, *selected: str, args: Sequence[str] = (), **variables: Any) -> AnsibleRun:
         """Run backup_data for service/files and *selected*, keeping one point."""
-        site = {**self.repository.variables(keep_last=1), "swarm_data_select": ["service/files", *selected]}
+        site = {
+            **self.repository.variables(keep_last=1),
+            "swarm_data_select": ["service/files", *selected],
+            "swarm_accepted_findings": ["recovery_gap:remote:remote"],
+        }
         return self.playbook(self.lab, "backup_data", {**site, **variables}, args, check_rc=False, env=STATS)
 
     def good_point(self, *selected: str, **variables: Any) -> Point:
@@ -124,10 +128,10 @@ def postgresql(lab: Lab) -> Iterator[Service]:
 def test_nothing_configured(lab: Lab, playbook: RunPlaybook) -> None:
     with untouched(*lab.hosts.values()):
         said = failure_of(playbook(lab, "backup_data", check_rc=False))
+        assert "-e swarm_data_repository=" in said
+        said = failure_of(playbook(lab, "backup_data", {"swarm_data_select": []}, check_rc=False))
         assert "no data is selected" in said
         assert "quorate.swarm.backup=true" in said
-        said = failure_of(playbook(lab, "backup_data", args=typed(swarm_data_select="all"), check_rc=False))
-        assert "-e swarm_data_repository=" in said
 
 
 def test_check_mode_changes_nothing(site: Site, good: Point, tmp_path: Path) -> None:
@@ -203,11 +207,14 @@ def test_retention_frees_the_data_of_removed_points(lab: Lab, playbook: RunPlayb
     large = files_of(site.lab.host("m1"), "files") / "large"
     size = 70 * MIB  # after a smaller change, the prune would wait for a week
     large.write_bytes(os.urandom(size))
-    no_images = {name: {"image": False} for name in ("files", "remote")}
-    old = site.good_point(swarm_data_services=no_images)
+    no_images = {
+        "swarm_data_services": {name: {"image": False} for name in ("files", "remote")},
+        "swarm_accepted_findings": ["recovery_gap:image"],
+    }
+    old = site.good_point(**no_images)
     assert stored_bytes() > size
     large.write_bytes(os.urandom(size))
-    new = site.good_point(swarm_data_services=no_images)
+    new = site.good_point(**no_images)
     large.unlink()
     assert new.id > old.id
     assert set(map(point_of, site.repository.snapshots("volumes"))) == {new.id}
@@ -254,7 +261,8 @@ def test_metadata_and_a_single_file_survive(lab: Lab, playbook: RunPlaybook, tmp
         m1.run(f"set -e; cd /var/lib/docker/volumes/odd/_data; {ODD_FILES}")
         places = (files_of(m1, "odd"), m1.disk / "srv/app.conf")
         before = [described(place) for place in places]
-        playbook(lab, "backup_data", args=site)
+        only_labelled = {"swarm_data_select": [], "swarm_require_readiness": False}
+        playbook(lab, "backup_data", only_labelled, site)
         m1.run("cd /var/lib/docker/volumes/odd/_data && rm -r ./* && chown 0:0 . /srv/app.conf && echo > /srv/app.conf")
 
         playbook(lab, "restore_data", args=[*site, *typed(restore_data="service/odd", restore_data_confirmed="true")])

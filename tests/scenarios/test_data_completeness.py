@@ -66,7 +66,9 @@ def test_a_failed_dump_parks_only_its_service(lab_factory: LabFactory, playbook:
         mount = "--mount=type=bind,source=/srv/proxy.yml,target=/proxy.yml,readonly"
         create_service(m1, "proxy", mount, "--constraint=node.hostname==m1")
         services = {"saved": commands, "near": {**commands, "image": False}, "far": {**commands, "image": False}}
-        playbook(lab, "backup_data", {**site, "swarm_data_services": services})
+        gaps = ["recovery_gap:near:image", "recovery_gap:far:image", "recovery_gap:proxy:/srv/proxy.yml"]
+        partial = {"swarm_data_services": services, "swarm_data_bind_mounts": False, "swarm_accepted_findings": gaps}
+        playbook(lab, "backup_data", {**site, **partial})
 
         replace_all_hosts(lab, ["m1", "w1"])
         m1, w1 = lab.host("m1"), lab.host("w1")

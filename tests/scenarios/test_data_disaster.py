@@ -111,7 +111,7 @@ def test_five_hosts_are_lost(lab_factory: LabFactory, playbook: RunPlaybook, tmp
 def test_a_service_that_starts_early_and_fails_stays_with_its_data(lab_factory, playbook, tmp_path):
     """It may need a service on a node that has not joined yet. Swarm would restart it on any node."""
     with lab_factory(managers=2, workers=1) as lab:
-        m1, site = lab.host("m1"), typed(swarm_data_repository=str(tmp_path / "data"), swarm_data_select="all")
+        m1, site = lab.host("m1"), typed(swarm_data_repository=str(tmp_path / "data"))
         script = "rm /data/fail-once && exit 1; exec sleep 100000"
         m1.docker(
             *("service", "create", "--quiet", "--no-resolve-image", "--name=wiki", "--restart-delay=1s"),
@@ -180,7 +180,7 @@ def test_a_stopped_manager_that_lacks_data_gets_a_remedy_that_fencing_accepts(la
                 m1, f"wiki-{host.name}", f"--constraint=node.hostname=={host.name}", "--mount=source=wiki,target=/data"
             )
             host.run(f"echo {host.name} > {page}")
-        playbook(lab, "backup_data", args=[*site, *typed(swarm_data_select="all")])
+        playbook(lab, "backup_data", args=site)
         for host in (m1, m2):
             host.run(f"systemctl stop docker.socket docker.service && rm {page}")
 

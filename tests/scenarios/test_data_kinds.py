@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The selection "all" takes every local volume, however it was created, and names what it cannot take."""
+"""The default selection takes every local volume, however it was created, and names what it cannot take."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def test_all_local_volumes_come_back_and_the_others_are_listed(lab_factory, play
         before = markers.identities(markers.tasks(lab, 2))
         bound = host.docker("volume", "inspect", "--format={{.Options}} {{.Labels}}", "bound")
 
-        backup = site.run("backup_data", "swarm_data_select=all").stdout
+        backup = site.run("backup_data").stdout
         assert "Skipped volume remote on m1: network volume" in backup
         assert "anonymous volume" in backup
         assert "LIVE copy" in backup

@@ -105,8 +105,9 @@ def test_the_containerd_store_gets_its_saved_images_back_without_a_registry(lab_
                 "service", "create", "--quiet", "--no-resolve-image", f"--name={name}", option, reference, "sleep", "1d"
             )
 
-        site.run("backup_data", "swarm_shared_volumes=/srv/lost")
-        backup = site.run("backup_data", "swarm_shared_volumes=/srv/lost", env=markers.STATS)
+        settings = ("swarm_shared_volumes=/srv/lost", "swarm_accepted_findings=recovery_gap:declined:image")
+        site.run("backup_data", *settings)
+        backup = site.run("backup_data", *settings, env=markers.STATS)
         exports = host.docker(
             "events", "--since=1h", "--until=0s", "--filter=event=save", "--format={{.Actor.ID}}"
         ).split()

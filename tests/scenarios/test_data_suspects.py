@@ -97,6 +97,7 @@ def test_lost_packs_are_repaired_by_the_printed_commands(lab_factory, playbook, 
         site = {"swarm_data_repository": str(main), "swarm_data_copies": [{"name": "far", "directory": str(far)}]}
         fill = f"head -c 300000 /dev/urandom > {VOLUMES}/photos/_data/file"
         without_image = "--label=quorate.swarm.backup.image=false"  # so that the largest pack is the volume's
+        site["swarm_accepted_findings"] = ["recovery_gap:photos:image"]
         create_service(m1, "photos", SELECTED, without_image, "--mount=source=photos,target=/data")
         m1.run(fill)
         playbook(lab, "backup_data", site)

@@ -42,7 +42,7 @@ class Site:
         return run
 
     def verify(self, *, fails=False, **variables):
-        run = self.run("verify_backup", fails=fails, verify_backup_data=True, verify_backup_host="m1", **variables)
+        run = self.run("verify_backup", fails=fails, verify_backup_host="m1", **variables)
         return {each["source"]: each for each in run.stats["quorate_verify_backup"]["data"]}
 
     def restore(self, services, **variables):
@@ -76,6 +76,7 @@ def site(host, playbook, tmp_path):
     yield Site(host, playbook, tmp_path)
     host.run("docker service ls --quiet | xargs docker service rm")
     wait_until(lambda: not host.docker("ps", "--all", "--quiet"), timeout=120, what="no containers")
+    host.run("docker volume ls --quiet | xargs docker volume rm")  # the next test would back them up
 
 
 def assert_round_trip(site, services, volumes):
@@ -169,7 +170,12 @@ def test_mariadb_warns_if_a_slow_upload_blocks_writes(site):
     slow = {"directory": site.repository, "limit_upload": 2048}
 
     def seconds_warned_of():
-        run = site.run("backup_data", swarm_data_repository=slow, backup_data_pause_limit=40)
+        run = site.run(
+            "backup_data",
+            swarm_data_repository=slow,
+            backup_data_pause_limit=40,
+            swarm_accepted_findings=["recovery_gap:forum:image"],
+        )
         return re.findall(r"WARNING: The dump of volume forum-data blocked writes for (\d+) s", run.readable())
 
     # Each table takes 100 s to upload. restic's buffers hide up to 40 s of that.

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from helpers.markers import Site
 
-SETTINGS = ("swarm_data_select=all", "swarm_data_bind_mounts=true", "swarm_disposable_volumes=*_cache")
 FILES = """
 set -e
 mkdir -p /disk && mount -t tmpfs -o mode=751,size=4g disk /disk
@@ -66,7 +65,7 @@ def test_paths_return_as_they_were(lab_factory, playbook, tmp_path):
             )
         before = old.run(LISTING).stdout
         old.run("touch /opt/t/nginx_cache/stale")
-        backup = site.run("backup_data", *SETTINGS, "swarm_require_readiness=true").stdout
+        backup = site.run("backup_data", "swarm_disposable_volumes=*_cache").stdout
         dependencies = "".join(line for line in backup.splitlines() if "depends on" in line)
         assert "host path /etc/ssl/certs" in dependencies and "site.crt" not in dependencies
 

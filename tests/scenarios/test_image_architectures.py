@@ -22,7 +22,7 @@ pytestmark = pytest.mark.skipif(platform.machine() != "x86_64", reason="needs a 
 
 IMAGE = f"{registry.ADDRESS}/db:1"
 RESTORE = ("restore", "swarm_recovery_point=latest", "restore_confirmed=true")
-VERIFY = ("verify_backup", "verify_backup_host=m1", "verify_backup_data=true")
+VERIFY = ("verify_backup", "verify_backup_host=m1")
 
 
 def install_386_engine(host):

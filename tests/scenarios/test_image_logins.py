@@ -25,7 +25,7 @@ def test_a_valid_login_is_restored_and_an_expired_one_gets_a_remedy_that_works(l
                 host.docker("push", image)
                 markers.create(host, name, name, "--with-registry-auth", "--no-resolve-image=false", image=image)
             before = markers.identities(markers.tasks(lab, 2))
-            site.run("backup_data")
+            site.run("backup_data", "swarm_accepted_findings=recovery_gap:image")  # the registry is on the node
         lab.rm("m1")
         fresh = lab.add("m1", address=host.address)
 

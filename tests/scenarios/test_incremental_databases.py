@@ -18,7 +18,7 @@ def test_each_of_five_points_has_every_commit_before_it(lab_factory, playbook, t
         with Writer(postgresql) as first, Writer(mysql) as second:
             for dummy in range(5):
                 commits.append({"postgresql": first.wait_for_commits(20), "mysql": second.wait_for_commits(20)})
-                run = playbook(lab, "backup_data", {**repository.variables(), "swarm_data_select": "all"})
+                run = playbook(lab, "backup_data", repository.variables())
                 assert "All files of" not in run.stdout
         parents = {each["id"]: each.get("parent") for each in repository.snapshots("volumes")}
         for point, acknowledged in zip(repository.points(), commits, strict=True):

@@ -51,11 +51,11 @@ def sees_its_data(lab, name):
 
 
 def test_an_unfinished_upload_shows_its_progress_and_continues(lab, playbook, repository):
-    slow = {**repository.variables(limit_upload=2048, keep_last=1), "swarm_data_select": "all"}
+    slow = repository.variables(limit_upload=2048, keep_last=1)
     run = playbook(lab, "backup_data", slow, typed(backup_data_time_limit="95"), check_rc=False)
     assert "volume photos: the time limit of 95 s was reached" in failure_of(run)
     assert re.search(r"w1: storing volume photos: .* of 209.7 MB, .*/s, about .* left", run.stdout)
-    playbook(lab, "backup_data", {**slow, **repository.variables(keep_last=1)})
+    playbook(lab, "backup_data", repository.variables(keep_last=1))
     (point,) = repository.points()
     assert point.is_complete and repository.manifest(point)["added"] < 190e6
 
@@ -90,7 +90,7 @@ def test_an_interrupted_restore_in_place_is_finished_and_then_undone(lab, playbo
 def test_a_restore_in_place_that_can_be_neither_finished_nor_undone_is_given_up(lab, playbook, repository):
     m1, site = lab.host("m1"), {**repository.variables(), "restore_data_confirmed": True}
     if not Path(repository.location).exists():
-        playbook(lab, "backup_data", {**site, "swarm_data_select": "all"})
+        playbook(lab, "backup_data", site)
     request = typed(restore_data="service/media", restore_data_in_place="true")
     with wrapped(programs_of(m1), "restic", '[ "$1" != restore ] || { $real "$@"; exit 1; }'):
         failure = failure_of(playbook(lab, "restore_data", site, request, check_rc=False))
@@ -104,7 +104,7 @@ def test_a_restore_in_place_that_can_be_neither_finished_nor_undone_is_given_up(
 
 def test_each_service_of_a_lost_swarm_starts_when_its_own_data_is_there(lab, playbook, repository):
     if not Path(repository.location).exists():
-        playbook(lab, "backup_data", {**repository.variables(), "swarm_data_select": "all"})
+        playbook(lab, "backup_data", repository.variables())
     (point,) = repository.points()
     (held,) = [copy["snapshot"] for copy in repository.manifest(point)["copies"] if copy["source"] == "archive"]
     replace_all_hosts(lab, ["m1", "w1"])

@@ -47,7 +47,7 @@ def test_a_rerun_brings_deployed_services_to_their_data(lab_factory, playbook, t
         source = f"type=bind,source={path}" if name == "bound" else f"source={name}"
         create_service(m1, name, f"--mount={source},target=/data")
         w1.run(f"cd {path}; head -c 70M /dev/zero > large; md5sum large > sum")
-    playbook(lab, "backup_data", {**repository.variables(), "swarm_data_select": "all", "swarm_data_bind_mounts": True})
+    playbook(lab, "backup_data", repository.variables())
 
     replace_all_hosts(lab, ["m1", "w1"])
     m1, w1 = lab.host("m1"), lab.host("w1")
@@ -103,7 +103,7 @@ def test_a_host_joins_with_the_restored_directory_that_a_new_service_waits_for(l
     placed = ("--constraint=node.hostname==w1", "--mount=type=bind,source=/srv/site,target=/data")
     lab.host("w1").run("mkdir -p /srv/site; echo hello > /srv/site/page")
     create_service(lab.host("m1"), "site", *placed)
-    playbook(lab, "backup_data", {**repository, "swarm_data_select": "all", "swarm_data_bind_mounts": True})
+    playbook(lab, "backup_data", repository)
 
     replace_all_hosts(lab, ["m1", "w1"])
     m1, w1 = lab.host("m1"), lab.host("w1")

@@ -94,7 +94,7 @@ def test_one_command_empties_and_removes_a_worker_under_writes(lab, playbook, tm
         databases.deploy(manager, kind, kind, constraints=["node.hostname==w1"]) for kind in ("postgresql", "sqlite")
     )
     manager.docker("service", "update", "--detach", "--no-resolve-image", "--constraint-rm=node.hostname==w1", "sqlite")
-    backup = {**repository.variables(), "swarm_data_select": "all"}
+    backup = repository.variables()
     playbook(lab, "backup_data", backup)
     refused = playbook(lab, "remove_node", args=typed(remove_node_node="w1"), check_rc=False)
     assert "remove_node_move_data=true" in failure_of(refused)

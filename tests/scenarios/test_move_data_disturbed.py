@@ -148,7 +148,7 @@ def test_a_node_is_emptied_although_services_on_its_data_are_finished_resting_or
 
 def test_a_service_whose_source_was_pruned_during_the_stop_can_be_restored(lab, move, playbook, tmp_path):
     repository = Repository(str(tmp_path / "repository")).variables()
-    playbook(lab, "backup_data", {**repository, "swarm_data_select": "all"})
+    playbook(lab, "backup_data", repository)
     assert move(interruption("kill_before", QUORATE_KILL_BEFORE="Copy the last changes, and verify the copy")).rc < 0
     source = lab.host("w1")
     assert not source.docker("ps", "--quiet")

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import re
+
 from helpers import markers
+from helpers.data import failure_of
 from helpers.markers import Site
 
 from quorate_lab.process import wait_until
 
-README = ("swarm_data_select=all", "swarm_data_bind_mounts=true")
 SERVICE = "docker service create --quiet --no-resolve-image --stop-grace-period=1s"
 
 
@@ -39,17 +41,19 @@ def test_services_find_their_files(lab_factory, playbook, tmp_path):
         m1.run("until docker exec $(docker ps -qf name=db) touch /data/PG_VERSION; do sleep 1; done")
         m1.run("docker run --detach --name=proxy --network=none --volume=/opt/edge:/etc/edge busybox sleep 1d")
 
-        first = site.run("backup_data", *README).stdout
+        with_gaps = site.run("backup_data", check_rc=False)
+        assert set(re.findall(r"(\w+) will not return: bind mount", failure_of(with_gaps))) == {"odd"}
+        first = with_gaps.stdout
         assert "in the backup: /opt/db.conf, /opt/web/rules, /opt/web/site.conf. " in first
         assert "larger than 10.0 MB" in first and "it contains the node key" in first
-        assert "Add /opt/edge to swarm_data_select" in first
+        assert 'Add /opt/edge to swarm_data_select, as in ["all", "/opt/edge"]' in first
         assert "It is a container label" in first and "has a PostgreSQL database" in first
 
         m1.docker("service", "rm", "odd")
-        second = site.run("backup_data", *README, "swarm_data_select=all,/opt/edge").stdout
+        second = site.run("backup_data", "swarm_data_select=all,/opt/edge").stdout
         assert "New read-only" not in second and "Add /opt/edge" not in second
         assert "will not return: bind mount" in first and "will not return: bind mount" not in second
-        assert "5 of 5 copies" in site.run("verify_backup", "verify_backup_data=true", "verify_backup_host=m1").stdout
+        assert "5 of 5 copies" in site.run("verify_backup", "verify_backup_host=m1").stdout
 
         m1.run("echo edited >/opt/db.conf")
         w1.run("rm /opt/web/site.conf")

@@ -43,7 +43,7 @@ def serves_old_clients(host):
 
 def test_the_printed_lines_bring_the_old_defaults_back(lab_factory, playbook, engine, tmp_path):
     repository = Repository(str(tmp_path / "data"))
-    variables = {**repository.variables(), "swarm_data_select": "all"}
+    variables = repository.variables()
     with lab_factory(managers=1, workers=0, engine="26.1") as lab:
         old = lab.host("m1")
         configure(old, SETTINGS)

@@ -33,14 +33,11 @@ done
 
 def test_only_what_should_run_or_exist_raises_an_alarm(lab_factory, playbook, tmp_path):
     with lab_factory(1, 1) as lab:
-        site, selection = (
-            Site(lab, playbook, tmp_path / "points"),
-            ("swarm_data_select=all", "swarm_data_bind_mounts=true"),
-        )
+        site = Site(lab, playbook, tmp_path / "points")
         lab.hosts["w1"].run("mkdir /srv/wiki; date >/srv/wiki/page")
         lab.hosts["m1"].run(SERVICES, timeout=300)
 
-        stored = site.run("backup_data", *selection).stdout.partition("complete recovery point")[2]
+        stored = site.run("backup_data").stdout.partition("complete recovery point")[2]
         assert "bind mount /srv/wiki of w1" in stored and "volume undone of m1" in stored
         assert "lost+found" not in stored
 

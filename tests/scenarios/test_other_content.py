@@ -44,7 +44,7 @@ def test_a_provisioned_host_gets_the_backup_only_by_choice(lab_factory, playbook
         markers.create(host, "proxy", "/srv/proxy", "--mode=global")
         markers.create(host, "plain", "plain", "--mount=type=bind,source=/srv/certs,target=/certs,readonly")
         tasks = markers.tasks(lab, 7)
-        site.run("backup_data", "swarm_data_bind_mounts=true")
+        site.run("backup_data")
         markers.overwrite(lab, tasks["disk.1"], "newer")
         detached = (host.docker_directory / "disk").rename(lab.files.directory / "detached")
         host = replace_host(lab)
@@ -68,7 +68,7 @@ def test_a_provisioned_host_gets_the_backup_only_by_choice(lab_factory, playbook
         assert host.run("cat /var/lib/docker/volumes/db.before-restore-*/_data/id").stdout == "fresh\n"
         host.run(f"grep 'of the new host' {HOME}/.ssh/authorized_keys && ls /srv/uploads.before-restore-*/.gitkeep")
         host.forget_connections()
-        site.run("backup_data", "swarm_data_bind_mounts=true")
+        site.run("backup_data")
 
 
 def test_the_printed_command_keeps_the_content_when_nothing_else_is_left_to_restore(lab_factory, playbook, tmp_path):
@@ -146,7 +146,7 @@ def test_the_printed_commands_restore_a_nested_mount_and_leave_the_accounts(lab_
         markers.create(host, "app", "/srv/all/html")
         markers.create(host, "reader", "cache", "--mode=global", "--mount=type=bind,src=/srv/all/html,dst=/html,ro")
         before = markers.identities(markers.tasks(lab, 3))
-        site.run("backup_data", "swarm_data_bind_mounts=true")
+        site.run("backup_data")
         host = replace_host(lab)
         host.run(provision.format("new"))
 
@@ -170,7 +170,7 @@ def test_readers_get_their_chosen_backup_and_are_not_left_on_an_empty_path(lab_f
             manager.run(create.format(name, f"--constraint=node.hostname=={host}"))
         manager.docker("service", "update", "--detach", "--constraint-rm=node.hostname==w1", "music")
         manager.docker("node", "update", "--availability=pause", "w1")  # so that the next task starts on m1
-        site.run("backup_data", "swarm_data_bind_mounts=true", "swarm_data_select=all,/srv/music")
+        site.run("backup_data", "swarm_data_select=all,/srv/music")
         address = lab.hosts["w1"].address
         lab.rm("w1")
         manager = replace_host(lab)

@@ -24,7 +24,7 @@ def test_following_its_advice_leads_to_a_backup(lab_factory, playbook, tmp_path)
     host, binary = lab.host("m1"), tmp_path / "restic"
     binary.write_bytes((host.disk / "usr/bin/restic").read_bytes())
     host.run(HARDEN)
-    site = {"swarm_data_repository": str(tmp_path / "data"), "swarm_data_select": "all", "ansible_user": "admin"}
+    site = {"swarm_data_repository": str(tmp_path / "data"), "ansible_user": "admin"}
     refusal = failure_of(playbook(lab, "prepare", {**site, "prepare_restic": str(binary)}, check_rc=False))
     assert (host.disk / "usr/local/bin/restic").read_bytes() == binary.read_bytes()
     host.run(["su", "admin", "-c", re.search(r"printf .*? sudo sshd -t", refusal)[0]])
@@ -53,7 +53,7 @@ def test_what_the_login_shell_prints_does_not_spoil_the_archive(lab_factory, pla
     lab = lab_factory(managers=1, workers=0)
     host, repository = lab.host("m1"), Repository(str(tmp_path / "data"))
     host.run("sed -i '1i echo Authorized use only' /root/.bashrc; docker run --rm -v notes:/data busybox touch /data/a")
-    site = {**repository.variables(), "swarm_data_select": "all"}
+    site = repository.variables()
     playbook(lab, "backup_data", site)
     repository.restic("points", "restore", f"--target={tmp_path}/point", repository.points()[0].snapshot)
     (archive,) = tmp_path.glob("point/*.tar.gz")

@@ -15,7 +15,7 @@ from helpers.runner import collections_path
 from quorate_lab.process import wait_until
 from quorate_lab.profiles import FIREWALLD, PROFILES
 
-README = {"swarm_data_repository": "~/swarm-data", "swarm_data_select": "all", "swarm_data_bind_mounts": "true"}
+README = {"swarm_data_repository": "~/swarm-data"}
 CREATE = "docker service create --detach --no-resolve-image --stop-grace-period 0s"
 FILL = """umask 077; head -c 5000000 /dev/urandom >/data/blob; date >/uploads/note; chown 1000:1000 /uploads/note
 ln /data/blob /data/twin; truncate -s 1M /data/holes"""
@@ -72,7 +72,7 @@ def test_the_main_job(lab_factory, engine, profile):
         # The agent's mount is not data, but a new host with another data root would lack it.
         volumes = f"{worker.kind.profile.data_root}/volumes"
         assert volumes not in play("backup_data").replace(f"depends on host path {volumes}", "")
-        play("verify_backup", "verify_backup_host=m1", "verify_backup_data=true")
+        play("verify_backup", "verify_backup_host=m1")
         play("health")
 
         inside(worker, "rm /data/blob /uploads/note")

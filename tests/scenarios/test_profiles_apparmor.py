@@ -64,7 +64,7 @@ def test_backup_test_restore_and_restore(lab_factory, engine, runner, tmp_path):
         guests.play(runner, lab, "backup_data", site)
 
         host.run("cd /usr/sbin && mv dockerd dockerd.real && cat >dockerd && chmod +x dockerd", input=RELOADING_ENGINE)
-        request = {"verify_backup_host": "m1", "verify_backup_data": True, "verify_backup_level": "boot"}
+        request = {"verify_backup_host": "m1", "verify_backup_level": "boot"}
         verified = guests.play(runner, lab, "verify_backup", {**site, **request}).stats["quorate_verify_backup"]
         assert [(archive["level"], archive["good"]) for archive in verified["archives"]] == [("boot", True)]
         assert [(copy["source"], copy["result"]) for copy in verified["data"]] == [("files", "checked")]

@@ -8,12 +8,12 @@ from __future__ import annotations
 import re
 
 from helpers import markers
+from helpers.data import failure_of
 from helpers.host_extras import dead_share, install_plugin
 from helpers.markers import Site
 
 from quorate_lab.process import wait_until
 
-EVERYTHING = ("swarm_data_select=all", "swarm_data_bind_mounts=true")
 SERVICE = "docker service create --detach --no-resolve-image --stop-grace-period=1s"
 
 
@@ -49,7 +49,8 @@ def test_services_return_once_the_named_dependencies_are_there(lab_factory, play
         output_in(host, "mysql", "sh -c 'seq 999 >/var/lib/mysql/ibdata1'")
         identity = output_in(host, "reader", "cat /all/db/id")
 
-        backup = site.run("backup_data", *EVERYTHING, env=markers.STATS)
+        backup = site.run("backup_data", check_rc=False, env=markers.STATS)
+        assert "mysql will not return" in failure_of(backup)
         services = backup.stats["quorate_backup_data"]["swarms"][0]["readiness"]["services"]
         assert [service["name"] for service in services if service["gaps"]] == ["mysql"]
         assert set(re.findall(r"empty_backup:(\w+)", backup.stdout)) == {"mysql"}
@@ -93,7 +94,7 @@ def test_a_stalled_share_stops_neither_the_backup_nor_the_restore_of_local_data(
         before = markers.tasks(lab, 1)
 
         with dead_share(host, "/mnt/nas"):
-            site.run("backup_data", *EVERYTHING)
+            site.run("backup_data")
             markers.overwrite(lab, before["db.1"], "damaged")
             site.run("restore_data", "restore_data=service/db", "restore_data_confirmed=true")
             assert markers.identities(markers.tasks(lab, 1)) == markers.identities(before)

@@ -49,8 +49,8 @@ def state_of_the_swarm(lab):
 
 
 @pytest.mark.timeout(1800)
-def test_check_back_up_rotate_and_restore_and_then_the_volumes(lab_factory, engine):
-    first_commands, check, back_up, rotate, restore, back_up_data = code_blocks(README, "console")
+def test_back_up_check_rotate_and_restore_and_then_the_volumes(lab_factory, engine):
+    first_commands, back_up, check, rotate, restore, back_up_data = code_blocks(README, "console")
     hosts, data_settings = code_blocks(README, "ini")
     with lab_factory(managers=3, workers=1, engine=f"{engine}+readme", autolock=True) as lab:
         deploy_notes(lab)
@@ -61,12 +61,12 @@ def test_check_back_up_rotate_and_restore_and_then_the_volumes(lab_factory, engi
         shutil.copytree(Path(collections_path(), "ansible_collections/quorate/swarm"), checkout, symlinks=True)
         (checkout / "inventory").write_text(hosts)
         user.give(user.home)
-        export = check.splitlines()[0]
+        export = back_up.splitlines()[0]
 
         def type_commands(commands):
             run_unprivileged(user, f"cd checkout\n{export}\n{commands}", typed=VAULT_PASSWORD)
 
-        type_commands(f"{first_commands.splitlines()[0]}\n{check}{back_up}{rotate}")
+        type_commands(f"{first_commands.splitlines()[0]}\n{back_up}{check}{rotate}")
         assert lab.host("m1").docker("swarm", "unlock-key", "--quiet") != lab.unlock_key
 
         replace_hosts(lab, user, ["m1", "m2", "m3"])

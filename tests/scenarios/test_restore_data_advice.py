@@ -35,7 +35,7 @@ def test_the_printed_docker_commands_work(lab_factory, playbook, tmp_path):
         create(host, "cron", "true", "--restart-condition=none", "--label=swarm.cronjob.enable=true", where=HERE)
         create(host, "queue", SERVER, "--replicas=2", "--restart-delay=1h", volume="queue-{{.Task.Slot}}", where=HERE)
         wait_until(lambda: slots() == ["1", "2"] and lines(host, "runs") == ["import"])
-        site.run("backup_data", "swarm_data_select=all")
+        site.run("backup_data")
         host.docker("service", "rm", "old")
         host.docker("kill", host.docker("ps", "--quiet", "--filter=name=queue.1"))
         wait_until(lambda: "Failed" in host.docker("service", "ps", "queue"))

@@ -47,7 +47,7 @@ def test_the_directory_is_a_link_to_another_disk(site):
     host.docker("volume", "rm", "--force", leftover, check=False)
     assert leftover in volumes(host)
 
-    assert f"volume {leftover}" not in site.run("backup_data", "swarm_data_select=all").stdout
+    assert f"volume {leftover}" not in site.run("backup_data").stdout
     assert_only_volumes(host, ["db"])
 
     markers.overwrite(site.lab, before["db.1"], "spoiled")
@@ -85,7 +85,7 @@ def test_the_directories_of_an_unused_and_of_a_bound_volume_were_deleted(site):
     host.run(f"docker volume create old && rm -r {VOLUMES}/old")
     markers.create(host, "db", "db")
     before = markers.tasks(site.lab, 1)
-    assert "docker volume rm old" in site.run("backup_data", "swarm_data_select=all").stdout
+    assert "docker volume rm old" in site.run("backup_data").stdout
     host.run("docker volume rm old")
 
     markers.overwrite(site.lab, before["db.1"], "spoiled")

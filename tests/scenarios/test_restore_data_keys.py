@@ -33,7 +33,7 @@ def lab(lab_factory):
 @pytest.fixture(scope="module")
 def directory(lab, playbook, tmp_path_factory):
     path = tmp_path_factory.mktemp("repository") / "swarm-data"
-    playbook(lab, "backup_data", {"swarm_data_repository": str(path), "swarm_data_select": "all"})
+    playbook(lab, "backup_data", {"swarm_data_repository": str(path)})
     assert len(quick_keys(path)) == 2 and len(list(path.glob("*/keys/*"))) == 4
     return path
 

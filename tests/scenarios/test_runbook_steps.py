@@ -29,7 +29,6 @@ worker1
 ansible_pipelining=true
 ansible_python_interpreter=/usr/bin/python3
 swarm_data_repository=~/swarm-data
-swarm_data_select=all
 """
 #: The service ends up without a pin, so only the playbooks keep it with its volume.
 DEPLOY = """set -e

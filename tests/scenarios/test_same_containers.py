@@ -104,7 +104,7 @@ def assert_same(before: Record, manager: Host, may_differ: Collection[str] = tup
 def back_up_and_lose(lab: Lab, playbook: RunPlaybook, directory: Path) -> list[str]:
     """Replace all hosts after a backup, and return the arguments that name its recovery point."""
     repository = typed(swarm_data_repository=str(directory / "data"))
-    playbook(lab, "backup_data", args=[*repository, *typed(swarm_data_select="all", swarm_data_bind_mounts="true")])
+    playbook(lab, "backup_data", args=repository)
     replace_all_hosts(lab, list(lab.hosts))
     return [*repository, *typed(swarm_recovery_point="latest")]
 

@@ -17,8 +17,8 @@ def test_the_state_returns_from_a_secondary_repository(lab_factory, playbook, tm
         m1.run("echo listen | docker config create site -")
         before = m1.docker("config", "inspect", "--format={{.ID}} {{.Spec.Data}}", "site")
         far = tmp_path / "far"
-        site.run("backup_data", "swarm_data_select=all", f"swarm_data_copies={far}", "swarm_require_readiness=true")
-        site.run("verify_backup", "verify_backup_data=true", "verify_backup_host=m1")
+        site.run("backup_data", f"swarm_data_copies={far}")
+        site.run("verify_backup", "verify_backup_host=m1")
 
         lab.rm("m1")
         fresh = lab.add("m1", address=m1.address)

@@ -368,14 +368,18 @@ class Session:
         unlabelled = (service for service in finished if not service.is_scheduled and not service.mode.endswith("job"))
         return [f"service_purpose_unclear:{service.name}" for service in unlabelled]
 
+    @property
+    def newest_backup_is_partial(self) -> bool:
+        """Whether the last run of backup_data has failed, or a service has data that no point has."""
+        return bool((self.backups and self.backups[-1].status) or self.world.ledger.due().keys() - self.latest().keys())
+
     def _start(self, request: Request, mode: str = "") -> Process:
+        known_gaps = (f"recovery_gap:{path}" for path in self.world.read_only_parents())
         variables = {
             **self._repositories(),
             **self.escrow.configuration,
-            "swarm_data_select": "all",
-            "swarm_data_bind_mounts": True,
             "swarm_disposable_volumes": DISPOSABLE,
-            "swarm_accepted_findings": self.known_jobs(),
+            "swarm_accepted_findings": [*self.known_jobs(), *known_gaps],
             **request.variables,
         }
         variables = {name: value for name, value in variables.items() if value is not None}

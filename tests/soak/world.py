@@ -156,6 +156,12 @@ class World:
     def leftovers(self, state: State | None = None) -> list[tuple[str, str]]:
         return promises.leftovers(state or self.observe(), self.services, self.drained, self.moved)
 
+    def read_only_parents(self) -> list[str]:
+        """The read-only directories around writable data. They are backed up only if they are named."""
+        data = [mount.source for service in self.services.values() for mount in service.data]
+        provided = {mount.source for service in self.services.values() for mount in service.provided}
+        return [path for path in sorted(provided) if any(source.startswith(f"{path}/") for source in data)]
+
     def destroyed(self) -> list[Record]:
         """The newest record of each stream whose data no host has in place."""
         due = self.ledger.due().values()

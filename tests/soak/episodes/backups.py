@@ -118,14 +118,15 @@ def ordinary_days(session: Session) -> None:
 
 
 @episode(needs=lambda service: is_writer(service) and service.data[0].kind == Kind.BIND)
-def default_selection(session: Session) -> None:
-    """The operator selects `all`, and does not think of bind mounts. A dump that is then left out must fail the run."""
+def declined_bind_mounts(session: Session) -> None:
+    """The operator leaves bind mounts out, and tolerates the gaps. A dump that is then left out must fail the run."""
     dumped = (each for each in session.world.services.values() if each.has_dump and BACKUP not in each.labels)
     undumped = []
     for service in dumped:
         if any(mount.kind == Kind.BIND and mount.target == "/data" for mount in service.data):  # the dump is of /data
             undumped.append(service.name)
-    run = session.operate(Request("backup_data", {"swarm_data_bind_mounts": None}, must_succeed=not undumped))
+    declined = {"swarm_data_bind_mounts": False, "swarm_require_readiness": False}
+    run = session.operate(Request("backup_data", declined, must_succeed=not undumped))
     session.report(promises.no_false_alarm(run, undumped) if undumped else ())
     session.require(run.status != 0 or not undumped, "a missing dump fails the backup")
     stored = {(copy.last.service, copy.last.target) for copy in session.points[-1].copies}

@@ -92,11 +92,8 @@ def _install(world: World, registry: ImageRegistry) -> None:
 
 
 def _backup(world: World) -> Request:
-    """A read-only directory around writable data is backed up only if it is named."""
-    data = [mount.source for service in world.services.values() for mount in service.data]
-    provided = {mount.source for service in world.services.values() for mount in service.provided}
-    parents = [path for path in sorted(provided) if any(source.startswith(f"{path}/") for source in data)]
-    return Request("backup_data", {"swarm_data_select": ["all", *parents]})
+    selection = ["all", *world.read_only_parents()]
+    return Request("backup_data", {"swarm_data_select": selection, "swarm_accepted_findings": None})
 
 
 def _last_backup(session: Session) -> dict[str, Json]:
@@ -123,7 +120,7 @@ def _recover(session: Session, registry: ImageRegistry) -> Run:
     engine = fresh_engine(session)
     if "userns" not in engine and session.rng.random() < 0.5:
         engine = "28.5+containerd"
-    variables: Json = dict.fromkeys(("swarm_data_select", "swarm_data_bind_mounts", "swarm_disposable_volumes"))
+    variables: Json = dict.fromkeys(("swarm_accepted_findings", "swarm_disposable_volumes"))
     keeps_addresses = session.rng.random() < 0.5
     if not keeps_addresses:
         variables["restore_move_address"] = True

@@ -224,8 +224,10 @@ def cold_backup() -> Request:
 
 
 def check_health(session: Session) -> None:
-    """Run `health` with its defaults on a swarm that works as intended, and have it look for a backup if there is one."""
-    session.play(Request("health", {"health_backup_hours": 26} if session.points else {}))
+    """Run `health` with its defaults on a swarm that works as intended. It has a repository if it has made a backup."""
+    if session.points and session.newest_backup_is_partial:
+        back_up(session, anew=True)
+    session.play(Request("health", {} if session.points else {"swarm_data_repository": None}))
 
 
 def ordinary_day(session: Session) -> None:

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import shlex
 import typing as t
 from pathlib import Path
 
@@ -27,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
     allows_become,
     entry_at,
@@ -131,7 +131,7 @@ def _location_hint(here: str, to: str) -> str:
         return f"That directory is on {here}."
     if to in ("", "localhost"):
         return "That directory is on the controller."
-    return f"That directory is on the controller. To look on {to}, add -e swarm_archive_on={shlex.quote(to)}"
+    return f"That directory is on the controller. To look on {to}, add {as_options({'swarm_archive_on': to})}"
 
 
 def _with_controller_paths(options: Json, archive: str) -> Json:

@@ -11,13 +11,13 @@ from __future__ import annotations
 import collections
 import contextlib
 import dataclasses
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.repair import RepairResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import (
@@ -429,7 +429,7 @@ def _stray_line(other: StrayHost, swarms: t.Sequence[SwarmHealth], managers: t.C
     elif all(swarm.host for swarm in swarms):
         remedy = (
             "Run quorate.swarm.restore if it has lost its own swarm. To see the plan that joins it to a running one: "
-            f"ansible-playbook quorate.swarm.rejoin_manager -e rejoin_manager_host={shlex.quote(other.host)}"
+            f"ansible-playbook quorate.swarm.rejoin_manager {as_options({'rejoin_manager_host': other.host})}"
         )
     else:
         remedy = "If it was a manager, its vote is lost, and it cannot join before quorum_lost is fixed"

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.finished_jobs import reruns_after_removal
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import require_no_restore_on
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_advice import services_with_data_on
@@ -237,7 +238,7 @@ def _require_gone(play: Play, wanted: str) -> None:
 
 
 def _name_by_id(candidates: t.Sequence[Node]) -> str:
-    return f"name the node by its ID: -e remove_node_node={candidates[0].id if len(candidates) == 1 else 'NODE_ID'}"
+    return f"name the node by its ID: {as_options({'remove_node_node': candidates[0].id if len(candidates) == 1 else 'NODE_ID'})}"
 
 
 def _possibly_meant(infos: HostInfos) -> t.Iterator[str]:

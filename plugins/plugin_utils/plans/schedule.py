@@ -13,6 +13,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import OMIT_NONE
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import announcements
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import prefixed, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.schedule import ScheduleOptions
@@ -270,7 +271,7 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
         warning(
             f"swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
             "will store them for this inventory. To add one, repeat this command with "
-            f"-e schedule_name={options.name}-data -e schedule_playbook={BACKUP_DATA}"
+            f"{as_options({'schedule_name': f'{options.name}-data', 'schedule_playbook': BACKUP_DATA})}"
         )
     ]
 
@@ -315,7 +316,7 @@ def _check_replaced(options: ScheduleOptions, host: _ControlHost, *, has_moved: 
         yield warning(
             f"{schedule.name} will store the swarm's state in its recovery points, and no longer in swarm_copies. "
             "To have both, repeat this command with "
-            f"-e schedule_name={options.name}-archives -e schedule_playbook={BACKUP}"
+            f"{as_options({'schedule_name': f'{options.name}-archives', 'schedule_playbook': BACKUP})}"
         )
     elif not has_same_arguments or schedule.playbook != options.playbook:
         yield warning(f"{schedule.name} will no longer run {schedule.playbook} with its former arguments. {remedy}")

@@ -13,6 +13,7 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.excerpt import excerpt
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import PreflightFindings
@@ -137,7 +138,7 @@ class ScheduleTrial:
             f"the ~ in {' and '.join(names)} is another directory for {self.user} than for you, so your own runs and "
             "restores will not see the schedule's backups"
         )
-        remedy = f"Use an absolute path, or add -e schedule_user={caller}"
+        remedy = f"Use an absolute path, or add {as_options({'schedule_user': caller})}"
         if self.user == "root":
             raise self._refusal(cause, remedy)
         yield warning(f"{cause}. {remedy}")

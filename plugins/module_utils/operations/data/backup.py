@@ -48,6 +48,7 @@ from ...moment import moment, moment_text
 from ...parsing.excludes import Excludes
 from ...results.data_backup import DataBackupResult, StoredData, StoredImage
 from ...results.steps import steps_taken
+from ...yaml_text import as_options
 from ..hosts.task_mounts import covered_mounts
 from .file_backup import SMALL_BYTES, FileBackup, FileBackupOutcome
 from .image_backup import store_image
@@ -294,7 +295,7 @@ class DataBackup:
             return "Check the service's mounts"
         if guard.is_set:
             return "The volume awaits its data. Let quorate.swarm.restore finish, or run it again"
-        command = f"ansible-playbook quorate.swarm.restore_data -e restore_data={location.data.selector}"
+        command = f"ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': location.data.selector})}"
         return f"If it was deleted, restore it: {command}"
 
     def _store_files(self, method: str, items: t.Sequence[Item]) -> None:

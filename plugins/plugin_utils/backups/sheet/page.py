@@ -15,19 +15,19 @@ from ansible.release import __version__ as ansible_version
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges import NOT_REMAPPED, setup_for
 from ansible_collections.quorate.swarm.plugins.module_utils.version import COLLECTION_VERSION
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import SheetNode, SwarmFacts
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.site import Secret, Site
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import gap_text, headline
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.yaml_text import (
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import (
     Template,
     as_options,
     block,
     flow,
     key_text,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import SheetNode, SwarmFacts
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.site import Secret, Site
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.wording import gap_text, headline
+from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 _WIDTH = 110

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_locat
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import HOME
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import OVERRIDES
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_commands import (
     declare_job_command,
     send_back_command,
@@ -108,7 +109,7 @@ class MissingData:
         elif self.lineage.startswith(NETWORK_LINEAGE):
             remedy = "Mount that network storage again"
         elif self.lineage:
-            remedy = f"Restore it: ansible-playbook quorate.swarm.restore_data -e restore_data={name}"
+            remedy = f"Restore it: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': name})}"
         else:
             remedy = "Start it on its data"
         advice = _job_advice(self.service)
@@ -116,7 +117,7 @@ class MissingData:
             advice = f". If it only reads files that all hosts have, mount them read-only{advice}"
         if not self.removed_host and not self.lineage.startswith(NETWORK_LINEAGE):
             advice = f". If it is a cache, add {self.data.source} to swarm_disposable_volumes{advice}"
-        return f"{self.what}. {remedy}. To give up all missing data of the service instead, add -e backup_data_give_up={name}{advice}."
+        return f"{self.what}. {remedy}. To give up all missing data of the service instead, add {as_options({'backup_data_give_up': name})}{advice}."
 
 
 class LedgerComparison:
@@ -499,9 +500,7 @@ class LedgerComparison:
 def _suspicion(gap: MissingData) -> str:
     """The warning about a task that may have left its data."""
     name = f"service/{gap.service.name}"
-    return (
-        f"{gap.what}. If the task has the right data, add -e backup_data_give_up={name} once{_job_advice(gap.service)}"
-    )
+    return f"{gap.what}. If the task has the right data, add {as_options({'backup_data_give_up': name})} once{_job_advice(gap.service)}"
 
 
 def _job_advice(service: Service) -> str:

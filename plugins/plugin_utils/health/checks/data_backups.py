@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import MissingData
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import describe
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import expiry_of
@@ -85,7 +85,7 @@ def check_verifications(data: DataHealth, accepted: AcceptedFindings, manager: s
             what = f"its copy in recovery point {last.point} failed the verification of {last.time}"
             remedy = (
                 "Check the live data, back it up, and run: ansible-playbook quorate.swarm.verify_backup "
-                f"-e verify_backup_host={shlex.quote(manager)} -e verify_backup_data=true"
+                f"{as_options({'verify_backup_host': manager})} -e verify_backup_data=true"
             )
             yield Finding("data_verification_failed", "error", what, str(volume), remedy=remedy)
 
@@ -103,10 +103,10 @@ def check_copies(backups: SwarmBackups) -> Findings:
         if copy.flaw is not Flaw.STAND_IN:
             continue
         what = f"the copy of {point.describe(copy)} in recovery point {point.id} is suspect: {copy.suspect}"
-        selector = shlex.quote(copy.selector)
+        selector = copy.selector
         remedy = (
             "A restore takes the last dump. Repair the service or its data, and back it up. To prefer the "
-            f"files: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
+            f"files: ansible-playbook quorate.swarm.backup_data {as_options({'backup_data_give_up': selector})}"
         )
         subject = min((use.service for use in copy.uses if not use.read_only), default=copy.source)
         yield Finding("data_copy_suspect", "warning", what, subject, remedy=remedy)
@@ -152,10 +152,10 @@ def check_lost(lost: t.Iterable[MissingData]) -> Findings:
     for gap in lost:
         by_service[gap.service.name].append(gap)
     for name, gaps in sorted(by_service.items()):
-        selector = shlex.quote(f"service/{name}")
+        selector = f"service/{name}"
         remedy = (
-            f"Restore it: ansible-playbook quorate.swarm.restore_data -e restore_data={selector}. "
-            f"Or give up all missing data of the service: ansible-playbook quorate.swarm.backup_data -e backup_data_give_up={selector}"
+            f"Restore it: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': selector})}. "
+            f"Or give up all missing data of the service: ansible-playbook quorate.swarm.backup_data {as_options({'backup_data_give_up': selector})}"
         )
         if removed := [gap for gap in gaps if gap.removed_host]:
             remedy = removed[0].rejoin_advice

@@ -16,6 +16,7 @@ import typing as t
 from pathlib import Path
 
 from ..host.disk import replace_file
+from ..parsing.json_documents import BadJson, read_json
 from . import trees
 from .identity import identity_of
 from .shares import is_stalled, real_path
@@ -23,10 +24,19 @@ from .shares import is_stalled, real_path
 _VERSION = 1
 #: In the data root (docs/reference/labels_and_host_files.md).
 _FILE = "quorate-swarm-restored.json"
+_RECORD = {
+    "version": int,
+    "empty": {str: int},
+    "failed": {str: [str]},
+    "postponed?": [str],
+    "snapshots?": {str: str},
+    "undecided?": {str: {"sources": [str], "directory": str}},
+    "optional?": {str: {"snapshot": str, "directory": str}},
+}
 
 
 class RestoreRecords:
-    """The records of one host, by real path. A damaged file is ignored."""
+    """The records of one host, by real path. A file that cannot be read is ignored, and set aside by save()."""
 
     def __init__(self, root: Path) -> None:
         self._file = root / _FILE
@@ -39,11 +49,13 @@ class RestoreRecords:
         self._undecided: dict[str, dict[str, t.Any]] = {}
         #: The restored optional copies, which have no lineage record, each with its `snapshot` and its `directory`.
         self._optional: dict[str, dict[str, str]] = {}
-        with contextlib.suppress(OSError, ValueError, TypeError, KeyError):
-            stored = json.loads(self._file.read_bytes())
+        self._is_read = False
+        with contextlib.suppress(OSError, BadJson):
+            stored = read_json(self._file, _RECORD)
             if stored["version"] == _VERSION:
-                # One statement, so that a damaged file sets neither.
-                self._empty, self._failed = dict(stored["empty"]), dict(stored["failed"])
+                self._is_read = True
+                self._empty = stored["empty"]
+                self._failed = stored["failed"]
                 self._postponed = {**dict.fromkeys(stored.get("postponed", ()), ""), **stored.get("snapshots", {})}
                 self._undecided = dict(stored.get("undecided", {}))
                 self._optional = dict(stored.get("optional", {}))
@@ -122,6 +134,10 @@ class RestoreRecords:
 
     def save(self) -> None:
         """Write the records to disk. The caller holds the data lock. Raises OSError."""
+        if not self._is_read:
+            with contextlib.suppress(FileNotFoundError):
+                self._file.replace(self._file.with_suffix(".unreadable"))
+            self._is_read = True
         if self._empty or self._failed or self._undecided or self._optional:
             record = {"version": _VERSION, "empty": self._empty, "failed": self._failed}
             if self._postponed:

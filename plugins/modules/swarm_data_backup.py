@@ -75,10 +75,11 @@ options:
             type: bool
             default: false
             version_added: 1.1.0
-          must_fit:
-            description: Refuse the group before any pause if the files of this data are larger than what is left of O(room).
-            type: bool
-            default: false
+          room:
+            description:
+              - The free bytes of the repository, for data that is new to it. If the files of all such data are larger, the
+                largest groups are refused before anything is paused.
+            type: int
             version_added: 2.0.0
           excludes:
             description:
@@ -139,10 +140,6 @@ options:
     type: dict
     default: {}
     version_added: 1.3.0
-  room:
-    description: The free bytes of the repository, if they are known.
-    type: int
-    version_added: 2.0.0
   tags:
     description: Tags for the snapshots.
     type: list
@@ -300,7 +297,7 @@ DATA: dict[str, t.Any] = {
     "chosen": {"type": "bool", "default": False},
     "chosen_for": {"type": "list", "elements": "str", "default": []},
     "network": {"type": "bool", "default": False},
-    "must_fit": {"type": "bool", "default": False},
+    "room": {"type": "int"},
     "excludes": {"type": "list", "elements": "str", "default": []},
 }
 GROUP: dict[str, t.Any] = {
@@ -324,7 +321,6 @@ ARGUMENTS: dict[str, t.Any] = {
     },
     "image_snapshots": {"type": "dict", "default": {}},
     "optional_images": {"type": "list", "elements": "str", "default": []},
-    "room": {"type": "int"},
     "tags": {"type": "list", "elements": "str", "default": []},
     "private_paths": {"type": "list", "elements": "path", "default": []},
     "time_limit": {"type": "int", "default": 0},

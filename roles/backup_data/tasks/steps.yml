@@ -67,7 +67,6 @@
     optional_paths: "{{ __backup_data_transfers.steps[inventory_hostname].optional_paths }}"
     extra_images: "{{ __backup_data_transfers.steps[inventory_hostname].extra_images }}"
     image_snapshots: "{{ __backup_data_transfers.steps[inventory_hostname].image_snapshots }}"
-    room: "{{ __backup_data_transfers.steps[inventory_hostname].room }}"
     tags: "{{ __backup_data_transfers.steps[inventory_hostname].tags }}"
     private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
     time_limit: "{{ lookup('quorate.swarm.setting', 'backup_data_time_limit') }}"

@@ -10,7 +10,6 @@ import dataclasses
 import functools
 import itertools
 import json
-import math
 import stat
 import typing as t
 from pathlib import Path
@@ -75,7 +74,7 @@ class _UploadGroup:
     @property
     def new_items(self) -> list[Item]:
         """The items whose files need their size in the repository. A dump is smaller than its database."""
-        must_fit = (given["must_fit"] and self.method != "dump" for given in self.options["data"])
+        must_fit = (given["room"] is not None and self.method != "dump" for given in self.options["data"])
         return list(itertools.compress(self.items, must_fit))
 
 
@@ -143,7 +142,8 @@ class DataBackup:
 
     def _fitting(self, groups: t.Iterable[_UploadGroup]) -> list[_UploadGroup]:
         """Return the groups for which the repository has room. The others would fill its disk, and so fail all backups."""
-        room = math.inf if self._params["room"] is None else self._params["room"]
+        given = (data["room"] for group in self._params["groups"] for data in group["data"])
+        room = min((free for free in given if free is not None), default=0)
         fitting = []
         for group in groups:
             size = sum(item.allocated for item in group.new_items)
@@ -152,7 +152,7 @@ class DataBackup:
                 fitting.append(group)
                 continue
             largest = max(group.new_items, key=lambda item: item.allocated).location.data
-            cause = f"it has {size_text(size)}, and the repository has room for {size_text(int(room))}"
+            cause = f"it has {size_text(size)}, and the repository has room for {size_text(room)}"
             remedy = (
                 f"Nothing was paused for it. Free space there. If it may be lost, add {largest.source} to "
                 "swarm_disposable_volumes. If it would fit when compressed, select it by name too, as in "

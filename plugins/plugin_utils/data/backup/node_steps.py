@@ -36,7 +36,7 @@ class DataStep:
     chosen_for: list[str]
     excludes: list[str]
     network: bool
-    must_fit: bool
+    room: int | None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,7 +73,6 @@ class NodeBackupStep:
     optional_paths: list[OptionalPathStep]
     extra_images: list[ExtraImageStep]
     image_snapshots: dict[str, str]
-    room: int | None
 
 
 def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
@@ -97,7 +96,6 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
             _optional_paths(point, node_id),
             extra,
             point.earlier_images(node_id),
-            point.room,
         )
     return steps
 
@@ -124,7 +122,7 @@ def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
         chosen_for=point.comparison.chosen.get(key, []),
         excludes=point.selection.excludes[key],
         network=is_network,
-        must_fit=key in point.unasked_new_data,
+        room=point.room if key in point.unasked_new_data else None,
     )
 
 

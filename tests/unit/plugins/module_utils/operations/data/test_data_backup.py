@@ -392,20 +392,21 @@ def test_a_volume_without_its_directory_needs_a_restore(back_up, node, new_name,
 
 
 @pytest.mark.parametrize(
-    ("room", "must_fit", "expected"),
+    ("room", "expected"),
     [
-        (50_000, True, ["small"]),
-        (150_000, True, ["small", "first"]),
-        (50_000, False, ["small", "first", "second"]),
-        (None, True, ["small", "first", "second"]),
+        (0, []),
+        (50_000, ["small"]),
+        (150_000, ["small", "first"]),
+        (10**15, ["small", "first", "second"]),
+        (None, ["small", "first", "second"]),
     ],
 )
-def test_new_data_that_cannot_fit_is_refused_without_a_pause(back_up, node, room, must_fit, expected):
+def test_new_data_that_cannot_fit_is_refused_without_a_pause(back_up, node, room, expected):
     sizes = {"small": 1, "first": 100_000, "second": 110_000}
     for name, size in sizes.items():
         node.volume(name, file="x" * size)
         node.container(name, name)
-    result = back_up(*({"data": [{"source": name, "must_fit": must_fit}]} for name in sizes), room=room)
+    result = back_up(*({"data": [{"source": name, "room": room}]} for name in sizes))
     assert list(stored(result)) == expected
     assert [event for event in node.events if event.startswith("pause")] == [f"pause {name}" for name in expected]
     assert [name for name in sizes if f"add {name} to swarm_disposable" not in result.get("msg", "")] == expected

@@ -41,7 +41,8 @@ def test_a_question_is_about_an_option(operation: str, question: dict[str, Any])
         assert set(question["choices"]) <= set(option["choices"])
     elif question["type"] == "integer":
         assert option["type"] in ("int", "float", "raw")
-        assert question["min"] <= option["default"] <= question["max"]
+        default = option.get("default")
+        assert not isinstance(default, (int, float)) or question["min"] <= default <= question["max"]
     else:
         assert option["type"] in ("str", "list", "path", "dict", "raw")
 

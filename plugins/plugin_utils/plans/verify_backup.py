@@ -56,8 +56,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.swarm_settings import POINT_SOURCE
 
 PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
-#: The phases do not read these, because they may be in a vault.
-_ONLY_TESTED = ("swarm_archive_restic", "swarm_data_repository", "swarm_data_use_copy")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -146,19 +144,13 @@ class VerifyReport(ReportWithMetrics):
 @PLANNER.phase()
 def subjects(play: Play) -> SubjectsPlan:
     """Decide whether to verify recovery points, archives or both."""
-    by_host = {host: _subjects_of(play.for_host(host)) for host in play.hosts}
+    plays = {host: play.for_host(host) for host in play.hosts}
+    by_host = {host: Subjects.of(own.options_for(VerifyBackupOptions), own.is_set) for host, own in plays.items()}
     return SubjectsPlan(
         points=any(own.points for own in by_host.values()),
         parts=next((own.parts for own in by_host.values() if own.points), 0),  # plan() requires that they agree
         listing=[host for host, own in by_host.items() if own.listed_archives],
     )
-
-
-def _subjects_of(play: Play) -> Subjects:
-    def value(name: str) -> t.Any:
-        return play.is_set(name) if name in _ONLY_TESTED else play.options.get(name.removeprefix("verify_backup_"))
-
-    return Subjects.of(value)
 
 
 @PLANNER.phase(required=["__verify_backup_points", "__verify_backup_listed"], compared=["repository"])

@@ -34,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.su
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Monitor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import message_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import heartbeat_urls
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import refuse_removed, removed_names
@@ -181,7 +182,7 @@ def _repositories(settings: Settings, role: str, values: Json) -> list[Repositor
     if role == "backup_data" and (values[MAIN] or not _is_worker(settings)):  # a worker can use that of its managers
         main = main_repository(settings)
         return [main, *(copy.repository for copy in copies_of(settings.get(COPIES), main))]
-    if role == "verify_backup" and Subjects.of(values.get).points:
+    if role == "verify_backup" and _verifies_data(values):
         return [repository_in_use(settings)]
     return []
 
@@ -189,6 +190,11 @@ def _repositories(settings: Settings, role: str, values: Json) -> list[Repositor
 def _is_worker(settings: Settings) -> bool:
     groups = settings.variables.get("group_names", ())
     return settings.get("swarm_workers_group") in groups and settings.get("swarm_managers_group") not in groups
+
+
+def _verifies_data(values: Json) -> bool:
+    options = decode(VerifyBackupOptions, {name.removeprefix("verify_backup_"): values[name] for name in values})
+    return Subjects.of(options, lambda name: bool(values[name])).points
 
 
 def _require_usable(repository: Repository) -> None:

@@ -108,6 +108,8 @@ class SwarmSettings:
                 values[name] = [*values[name], *(item for item in own.values[name] if item not in values[name])]
             for name in own.stated & _EXCLUDING:
                 values[name] = [item for item in values[name] if item in own.values[name]]
+            if "swarm_data_bind_mounts" in own.stated and own.values["swarm_data_bind_mounts"]:
+                values["swarm_data_bind_mounts"] = True
             if "swarm_data_services" in own.custom:
                 values["swarm_data_services"] = {**own.values["swarm_data_services"], **values["swarm_data_services"]}
         return values

@@ -204,7 +204,7 @@ def a_volume_that_is_declared_as_not_needed_is_named(user, words):
     user.inventory["swarm_disposable_volumes"] = ["queue-1"]
     back_up(user, 1)
     assert any(words in line for line in manifests(user)[-1]["skipped"])  # -v and check mode print these
-    assert not back_up(user, swarm_data_select=["queue-1"]).failed and "queue-1" in newest_sources(user)
+    assert not back_up(user, swarm_data_select=["all", "queue-1"]).failed and "queue-1" in newest_sources(user)
 
 
 @remedy(SELECTION, "Give its exact name in swarm_data_select")
@@ -213,7 +213,7 @@ def a_network_volume_is_named(user, words):
     user.world.hosts["m1"]["remotes"] = {"queue-1": "nfs:store:/queue"}
     back_up(user, 1)
     assert any(words in line for line in manifests(user)[-1]["skipped"])
-    assert not back_up(user, swarm_data_select=["queue-1"]).failed and "queue-1" in newest_sources(user)
+    assert not back_up(user, swarm_data_select=["all", "queue-1"]).failed and "queue-1" in newest_sources(user)
 
 
 @remedy("plugin_utils/data/sources/read_only.py", "Name it in swarm_data_select")
@@ -222,7 +222,9 @@ def a_large_read_only_path_is_named(user, words):
     with bind_mount(user, "/srv/files", read_only=True, read_only_paths={"/srv/files": "larger than 10 MB"}):
         back_up(user, 1)
         assert any(words in line for line in manifests(user)[-1]["skipped"])
-        assert not back_up(user, swarm_data_select=["/srv/files"]).failed and "/srv/files" in newest_sources(user)
+        assert not back_up(user, swarm_data_select=["all", "/srv/files"]).failed and "/srv/files" in newest_sources(
+            user
+        )
 
 
 @remedy("plugin_utils/data/backup/selection_lines.py", "To leave out a path with secrets")

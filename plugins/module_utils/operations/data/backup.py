@@ -177,7 +177,7 @@ class DataBackup:
 
     def _upload_optional(self, given: Json) -> FileBackupOutcome:
         if reason := why_unfit(given["source"]):
-            remedy = "Check the path, and list it in swarm_data_select or swarm_disposable_volumes"
+            remedy = "Check the path, and list it in swarm_disposable_volumes, or in swarm_data_select beside the default entry all"
             raise Refused(f"back up {given['source']}", reason, remedy)
         data = {**given, "kind": "bind mount", "lineage": "", "chosen": False, "chosen_for": []}
         (item,) = self._items({"method": "live", "data": [data]})

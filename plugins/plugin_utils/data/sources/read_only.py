@@ -57,7 +57,7 @@ class ReadOnlyMounts:
                 reason += ", so any other files in it would be missing"
         if reason in ("", MISSING):
             return reason
-        return f"read-only, and {reason}. Name it in swarm_data_select to back it up"
+        return f"read-only, and {reason}. Name it in swarm_data_select, beside the default entry all, to back it up"
 
 
 def belongs_to_system(swarm: SwarmData, item: DataItem) -> bool:

@@ -175,13 +175,13 @@ class DataSelection:
         if item.is_network and self._is_named_exactly(item):
             return ""
         if item.remote:
-            return f"{item.obstacle}. Give its exact name in swarm_data_select to back it up"
+            return f"{item.obstacle}. Give its exact name in swarm_data_select, beside the default entry all, to back it up"
         if item.obstacle:
             return item.obstacle
         if self.is_named(item):
             return ""
         if item.is_expendable:
-            return "read-only, or declared as shared or not needed. Name it in swarm_data_select to back it up"
+            return "read-only, or declared as shared or not needed. Name it in swarm_data_select, beside the default entry all, to back it up"
         if not self._is_in_scope(item):
             return "not selected"
         if item.is_deleted and not item.uses and not item.containers:

@@ -8,6 +8,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
+
 #: Weekly runs read the whole repository in a quarter of a year.
 _DEFAULT_PARTS = 12
 
@@ -19,15 +21,16 @@ class Subjects:
     parts: int  #: of which the next one of the whole repository is read; 0 for none
 
     @classmethod
-    def of(cls, value: t.Callable[[str], t.Any]) -> Subjects:
-        """Return the subjects, given a function that returns the value of a variable."""
-        is_narrow = bool(value("verify_backup_data_select") or value("swarm_recovery_point"))
-        parts = value("verify_backup_read_parts")
-        wants_data = value("verify_backup_data")
-        is_asked = bool(wants_data or is_narrow or parts or value("swarm_data_use_copy"))
-        is_named = bool(value("swarm_archive"))
-        points = is_asked or (wants_data is None and not is_named and bool(value("swarm_data_repository")))
-        has_place = bool(value("swarm_archive_on") or value("swarm_archive_restic"))
-        if parts is None:
-            parts = _DEFAULT_PARTS if points and not is_narrow else 0
-        return cls(points, not (is_asked or is_named) and (has_place or not points), parts)
+    def of(cls, options: VerifyBackupOptions, is_set: t.Callable[[str], bool]) -> Subjects:
+        """Return the subjects. `is_set` tells whether a shared variable has a value."""
+        is_narrow = bool(options.data_select) or is_set("swarm_recovery_point")
+        is_asked = bool(options.data or options.read_parts) or is_narrow or is_set("swarm_data_use_copy")
+        names_archive = is_set("swarm_archive")
+        names_place = is_set("swarm_archive_on") or is_set("swarm_archive_restic")
+        points = is_asked or (options.data is None and not names_archive and is_set("swarm_data_repository"))
+        default_parts = _DEFAULT_PARTS if points and not is_narrow else 0
+        return cls(
+            points=points,
+            listed_archives=not (is_asked or names_archive) and (names_place or not points),
+            parts=default_parts if options.read_parts is None else options.read_parts,
+        )

@@ -26,6 +26,7 @@ def manifest(archived=None, fetched="abc", settings=None, **saved):
         app("queue", "q{{.Task.Slot}}", on=["w1", "w2"], backup="true", **(settings or {})),
         volumes={"w1": ["q1", "private"], "w2": ["q2"]},
         images={"w1": [ImageInfo("sha256:1", [], ["id-queue"])]},
+        swarm_data_select=[],
         swarm_data_images=["all"],
         task_results=task_results,
     )
@@ -86,7 +87,12 @@ def test_only_a_service_that_is_dumped_has_a_restore_command(method, recorded):
 )
 def test_an_image_that_is_saved_by_default_neither_fails_a_point_nor_counts_as_a_selection(result):
     task_results = {"archived": {"m1": ARCHIVE}, "fetched": {"m1": {"checksum": "abc"}}, "saved": {"w1": result}}
-    play = data_play(app("web"), images={"w1": [ImageInfo("sha256:1", [], ["id-web"])]}, task_results=task_results)
+    play = data_play(
+        app("web"),
+        images={"w1": [ImageInfo("sha256:1", [], ["id-web"])]},
+        task_results=task_results,
+        swarm_data_select=[],
+    )
     new = NewPoint(play, swarm_of(play).swarm, CREATED)
     assert new.selects_nothing and new.manifest().is_complete
     assert new.image_notes() == ["The image of web was not saved from w1. no restic"]

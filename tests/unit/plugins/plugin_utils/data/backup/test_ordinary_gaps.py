@@ -108,24 +108,23 @@ def test_a_search_that_a_node_has_not_answered_proves_nothing():
 
 
 @pytest.mark.parametrize(
-    ("mounted", "options", "warns"),
+    ("mounted", "options", "is_wanted"),
     [
         (mount("/etc/dokploy"), {}, True),
         (mount("/etc/dokploy", ReadOnly=True), {}, False),
         (mount("/var/run/docker.sock"), {}, False),
-        (mount("/etc/dokploy"), {"swarm_data_bind_mounts": True}, False),
+        (mount("/etc/dokploy"), {"swarm_data_bind_mounts": False}, False),
         (mount("/etc/dokploy"), {"swarm_disposable_volumes": ["/etc/dokploy"]}, False),
-        (mount("/etc/dokploy"), {"swarm_data_select": ["service/app"]}, False),
+        (mount("/etc/dokploy"), {"swarm_data_select": ["service/app"]}, True),
     ],
 )
-def test_all_warns_of_a_writable_bind_mount_without_a_backup(mounted, options, warns):
+def test_the_writable_bind_mount_of_a_failing_service_is_backed_up(mounted, options, is_wanted):
     failed = app("app", mounted)
     failed.tasks[0]["Status"]["State"] = "failed"
-    notes = select(failed, **options).notes
-    assert ["/etc/dokploy on w1" in note for note in notes] == [True] * warns
+    assert [str(item) for item in select(failed, **options).wanted] == ["bind mount /etc/dokploy on w1"] * is_wanted
 
 
-def test_for_a_working_service_that_warning_is_left_to_the_readiness():
-    selection = select(app("app", "/etc/dokploy"))
+def test_a_declined_bind_mount_of_a_working_service_is_left_to_the_readiness():
+    selection = select(app("app", "/etc/dokploy"), swarm_data_bind_mounts=False)
     (need,) = needs_of(selection, compare(selection)).services["app"].data
     assert "swarm_data_bind_mounts" in need.reason and not selection.notes

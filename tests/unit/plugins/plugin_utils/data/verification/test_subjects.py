@@ -7,6 +7,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.subjects import Subjects
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
 
 SITE = {"swarm_data_repository": "/srv/data"}
 
@@ -30,4 +32,7 @@ SITE = {"swarm_data_repository": "/srv/data"}
     ],
 )
 def test_what_is_verified(settings, points, listed_archives, parts):
-    assert Subjects.of(settings.get) == Subjects(points, listed_archives, parts)
+    options = decode(
+        VerifyBackupOptions, {name.removeprefix("verify_backup_"): value for name, value in settings.items()}
+    )
+    assert Subjects.of(options, settings.__contains__) == Subjects(points, listed_archives, parts)

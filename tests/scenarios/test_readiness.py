@@ -102,5 +102,6 @@ def test_with_only_a_repository_each_gap_is_red_until_its_setting_is_pasted(lab_
         accepting = [entry for entry in re.findall(r"add (recovery_gap:\S+)", outputs[0]) if "cinema" not in entry]
         outputs, green = run_all(swarm_data_select=json.loads(closing), swarm_accepted_findings=accepting)
         assert green == [True] * 4, outputs
-        for name in ("volume shop", "bind mount /srv/uploads", "bind mount /srv/videos", "Part 2 of 12"):
+        for name in ("volume shop", "bind mount /srv/uploads", "bind mount /srv/videos"):
             assert name in outputs[1]
+        assert re.search(r"Part \d+ of 12 .*: read, and intact", outputs[1])

@@ -94,7 +94,7 @@ def checked_arguments(module: AnsibleModule) -> dict[str, t.Any]:
         problem = ""
         values = value if isinstance(value, list) else [value]
         texts = [text for text in values if isinstance(text, str)]
-        if isinstance(value, (int, float)) and not 0 <= value <= _MOST and name != "room":  # that is in bytes
+        if isinstance(value, (int, float)) and not 0 <= value <= _MOST:
             problem = f"is {value}; use a number from 0 to {_MOST}"
         elif name == "timeout" and value == 0 and "docker_host" in module.params:
             problem = "is 0; give the engine at least 1 second to answer"

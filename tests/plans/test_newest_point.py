@@ -12,6 +12,7 @@ from unittest import mock
 
 import pytest
 from cases import DATA, data_of, swarm_with_data
+from failing.run import FailingRun
 from interpreter import Run
 from test_plans import Site
 
@@ -90,6 +91,21 @@ def test_a_newer_archive_is_named_by_the_plan_and_by_the_end_of_the_run(site, op
     assert named in plan and f"swarm_recovery_point={point}" in plan
     run = Run(site.world, "restore", {**options, "swarm_recovery_point": point, "restore_confirmed": True})
     assert not run.failures and "\n".join(run.output).count(named) == 2
+
+
+def test_a_place_that_cannot_be_read_does_not_stop_the_restore_of_a_named_point(site, options):
+    point = back_up(site, options, days_ago=1)
+    for name in site.world.hosts:
+        site.world.lose(name)
+
+    def way_to_fail(call):
+        return "error" if (call.kind, call.host) == ("swarm_archive_fetch", "m2") else ""
+
+    request = {**options, "swarm_recovery_point": point, "restore_confirmed": True}
+    run = FailingRun(site.world, "restore", request, way_to_fail, lambda call, failed: None)
+    assert not run.failures and data_of(site) == DATA
+    plan = "\n".join(run.output)
+    assert "a newer archive may exist, because the backup directory on m2 could not be read" in plan
 
 
 def test_the_archive_of_the_point_and_older_ones_are_not_named(site, options):

@@ -106,6 +106,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.sou
     choose_backup,
     exact_options,
     newer_archive_warning,
+    unread_beside_point,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.swarm_status import (
     Baseline,
@@ -166,6 +167,7 @@ def source(play: Play) -> RestoreSource:
         chosen = RestoreSource(swarms=_lost_swarms(play), has_point=bool(play.shared.swarm_recovery_point))
         if chosen.has_point:
             chosen.listings = archive_listings(play, play.required("search", BackupSearch))
+            chosen.notes = unread_beside_point(play, chosen.listings)
     else:
         chosen = choose_backup(play, play.required("search", BackupSearch))
     if play.settings and (copy := chosen.options.get("swarm_data_use_copy")):

@@ -44,6 +44,8 @@ INDEPENDENT = (
     ("*", "swarm_storage_info", "*"),
     # The list of archives, and the diagnosis of health, only add findings and advice.
     *((playbook, "swarm_backup_info manifest", "*") for playbook in ("health", "maintain", "repair")),
+    # Beside a recovery point, the archives are listed only to name a newer one.
+    *(("restore", call, "*") for call in ("swarm_archive_fetch", "swarm_plan list_backups places")),
     ("health", "preview swarm_repair", "*"),
     # Without a token, swarm_member refuses before the host leaves.
     ("*", "swarm_join_token_info *", REJOINS),

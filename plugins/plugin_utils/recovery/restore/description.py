@@ -64,7 +64,7 @@ def add_completion(restore: RestorePlan, host: str, changes: t.Sequence[str]) ->
     restore.lines += changes
     restore.intent = (
         f"The run will keep the state of {host}, and complete the restore of swarm {restore.cluster_id}: remove "
-        "the leftovers of an interrupted run, and bring missing nodes and parked services back. "
+        "the leftovers of an interrupted run, bring missing nodes back, and start the services that it has parked or stopped. "
         f"{MAY_RESTART}"
     )
 

@@ -78,6 +78,13 @@ def archive_listings(play: Play, search: BackupSearch) -> list[PlaceListing]:
     return [*archive_search.listings_of(play.outcome("listed", ArchiveListing)), *_of_managers(play, search)]
 
 
+def unread_beside_point(play: Play, listings: t.Sequence[PlaceListing]) -> list[str]:
+    """Warn of each place that may have a newer archive than a named point, except on the hosts that are lost."""
+    silent = {host for host, info in play.infos.items() if info.is_silent}
+    unread = archive_search.unread_places([listing for listing in listings if listing.source.host not in silent])
+    return [warning(f"a newer archive may exist, because {sentence}") for sentence in unread]
+
+
 def _of_managers(play: Play, search: BackupSearch) -> t.Iterator[PlaceListing]:
     for host in search.managers:
         outcome = play.outcome("local", ArchiveListing, host)

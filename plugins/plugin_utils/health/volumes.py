@@ -5,10 +5,14 @@
 
 from __future__ import annotations
 
+import collections
+import typing as t
+
 from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import ANONYMOUS
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import Machine, Match
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Copy, Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import Verified
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import SwarmBackups
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import DataItem
@@ -19,13 +23,48 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import
 )
 
 
+class _Candidates:
+    """Finds the few copies and verifications that may be those of an item, so that no item is compared with all of them."""
+
+    def __init__(self, backups: SwarmBackups, node_ids: t.Collection[str]) -> None:
+        self.backups = backups
+        self._node_ids = node_ids
+        self._copies = [(point, copy) for point in backups.points for copy in point.copies]
+        self._copies_by_name: dict[str, set[int]] = collections.defaultdict(set)
+        self._copies_by_lineage: dict[str, set[int]] = collections.defaultdict(set)
+        self._records_by_name: dict[str, set[int]] = collections.defaultdict(set)
+        for position, (dummy, copy) in enumerate(self._copies):
+            self._copies_by_lineage[copy.lineage].add(position)
+            for name in self._names(copy.source, copy.node_id):
+                self._copies_by_name[name].add(position)
+        for position, record in enumerate(backups.verified):
+            for name in self._names(record.source, record.node_id):
+                self._records_by_name[name].add(position)
+
+    def _names(self, source: str, node_id: str) -> set[str]:
+        """The names that data can have today. A name may contain the ID of its node, which a restore has changed."""
+        successors = self._node_ids if node_id in source else ()
+        return {source, *(source.replace(node_id, successor) for successor in successors)}
+
+    def copies(self, item: DataItem) -> list[tuple[Point, Copy]]:
+        """The copies with the name or the lineage of an item, in the order of their points."""
+        of_lineage = self._copies_by_lineage[item.lineage.id] if item.lineage else set()
+        return [self._copies[position] for position in sorted(self._copies_by_name[item.data.source] | of_lineage)]
+
+    def verifications(self, names: t.Iterable[str]) -> list[Verified]:
+        """The verifications of data with one of these names, in the order of the record."""
+        positions = {position for name in names for position in self._records_by_name[name]}
+        return [self.backups.verified[position] for position in sorted(positions)]
+
+
 def volumes_of(selection: DataSelection, backups: SwarmBackups, now: float) -> list[VolumeHealth]:
     """The backup state of all volumes and bind mounts, except unused anonymous volumes."""
-    items = (item for item in selection.swarm.items if item.obstacle != ANONYMOUS or item.containers)
-    return [_volume_health(selection, item, backups, now) for item in items]
+    items = [item for item in selection.swarm.items if item.obstacle != ANONYMOUS or item.containers]
+    candidates = _Candidates(backups, {item.node.id for item in items})
+    return [_volume_health(selection, item, candidates, now) for item in items]
 
 
-def _volume_health(selection: DataSelection, item: DataItem, backups: SwarmBackups, now: float) -> VolumeHealth:
+def _volume_health(selection: DataSelection, item: DataItem, candidates: _Candidates, now: float) -> VolumeHealth:
     return VolumeHealth(
         node_id=item.node.id,
         hostname=item.node.hostname,
@@ -35,8 +74,8 @@ def _volume_health(selection: DataSelection, item: DataItem, backups: SwarmBacku
         skipped=selection.why_skipped(item),
         is_optional=selection.is_optional(item),
         is_overlooked=_is_overlooked(selection, item),
-        backup=_last_backup(selection, item, backups),
-        verification=_last_verification(selection, item, backups),
+        backup=_last_backup(selection, item, candidates),
+        verification=_last_verification(selection, item, candidates),
         since=_since(selection, item, now),
     )
 
@@ -77,27 +116,25 @@ def _is_complete(point: Point, copy: Copy, backups: SwarmBackups) -> bool:
     return copy.point not in backups.incomplete if copy.point else point.is_complete
 
 
-def _last_backup(selection: DataSelection, item: DataItem, backups: SwarmBackups) -> LastBackup | None:
-    for point in backups.points:
-        for copy in point.copies:
-            is_from_item = not copy.is_retired and _is_origin(
-                selection, item, copy.node_id, point.hostname(copy.node_id), copy.source
-            )
-            if is_from_item or _continues(item, copy):
-                is_complete = _is_complete(point, copy, backups)
-                return LastBackup(copy.created, copy.method, copy.size, copy.point or point.id, is_complete)
+def _last_backup(selection: DataSelection, item: DataItem, candidates: _Candidates) -> LastBackup | None:
+    for point, copy in candidates.copies(item):
+        is_from_item = not copy.is_retired and _is_origin(
+            selection, item, copy.node_id, point.hostname(copy.node_id), copy.source
+        )
+        if is_from_item or _continues(item, copy):
+            is_complete = _is_complete(point, copy, candidates.backups)
+            return LastBackup(copy.created, copy.method, copy.size, copy.point or point.id, is_complete)
     return None
 
 
-def _last_verification(selection: DataSelection, item: DataItem, backups: SwarmBackups) -> LastVerification | None:
+def _last_verification(selection: DataSelection, item: DataItem, candidates: _Candidates) -> LastVerification | None:
     earlier = {
         (copy.point or point.id, copy.node_id, copy.source)
-        for point in backups.points
-        for copy in point.copies
+        for point, copy in candidates.copies(item)
         if _continues(item, copy)
     }
     found = []
-    for record in backups.verified:
+    for record in candidates.verifications([item.data.source, *(source for dummy, dummy, source in earlier)]):
         if record.kind != item.data.kind:
             continue
         is_from_item = _is_origin(selection, item, record.node_id, record.hostname, record.source)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import dataclasses
 import fnmatch
+import functools
 import posixpath
 import re
 import typing as t
@@ -214,9 +215,17 @@ def _patterns_for(service: str, declared: t.Iterable[str]) -> list[str]:
 
 def is_named(source: str, patterns: t.Iterable[str]) -> bool:
     """Whether a pattern names a volume, a path, or a directory above that path."""
-    return bool(source) and any(
-        fnmatch.fnmatchcase(f"{source}/", f"{pattern.rstrip('/')}/*") for pattern in patterns if pattern
-    )
+    prefixes, wildcards = _split_patterns(tuple(patterns))
+    path = f"{source}/"
+    return bool(source) and (path.startswith(prefixes) or any(fnmatch.fnmatchcase(path, glob) for glob in wildcards))
+
+
+@functools.lru_cache
+def _split_patterns(patterns: tuple[str, ...]) -> tuple[tuple[str, ...], list[str]]:
+    """Separate plain names from wildcards. A node can have thousands of shared paths, and fnmatch is slow."""
+    directories = [f"{pattern.rstrip('/')}/" for pattern in patterns if pattern]
+    prefixes = tuple(directory for directory in directories if not re.search(r"[*?[]", directory))
+    return prefixes, [f"{directory}*" for directory in set(directories).difference(prefixes)]
 
 
 def rendered(source: str, values: t.Mapping[str, str]) -> str:

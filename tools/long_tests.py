@@ -45,7 +45,7 @@ SHARDS = {
     "repair": "repair* drill*",
     "history": "history time_machine point_in_time bring_back replay recreate_conflicts realistic_bring_back realistic_replay",
     "keys": "escrow* key_masking restore_mid_rotation rotate_unlock_key renew_trust unlock realistic_health_and_keys",
-    "nodes": "bootstrap member_and_node rejoin_manager node_stays_down realistic_members",
+    "nodes": "bootstrap manager_drains member_and_node rejoin_manager node_stays_down realistic_members",
     "maintenance": "maintain* rebalance* realistic_maintain",
     "health": "health* overlay realistic_check realistic_read_only",
     "applications": "applications temporary_changes send_back pasted_remedies same_containers api_version",

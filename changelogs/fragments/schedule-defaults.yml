@@ -2,8 +2,8 @@
 breaking_changes:
   - >-
     schedule - with ``swarm_data_repository``, the default playbook is ``backup_data``, unless another schedule stores
-    the data. Run ``schedule`` again for the nightly timer, which it replaces. For a timer that must keep running
-    ``backup``, for example to fill ``swarm_copies``, set ``schedule_playbook=quorate.swarm.backup``. With
+    the data. Run ``schedule`` again for the nightly timer, which it replaces. If ``swarm_copies`` has a destination
+    away from the controller, it asks for a second timer that runs ``backup``. With
     ``schedule_trial=false``, the run may ask for ``schedule_playbook``.
   - >-
     schedule - if you run it in a directory with ``ansible.cfg`` above the inventory, your job starts there. To keep

@@ -27,7 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial imp
     BACKUP,
     BACKUP_DATA,
     ScheduleTrial,
-    found_data_repository,
+    findings_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import refuse_removed, removed_names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -82,9 +82,11 @@ class ActionModule(ActionBase):
         if answer.get("failed"):
             return answer
         tried = decode(ScheduleTrialResult, answer)
-        has_repository = found_data_repository(tried) or has_data_repository(settings)
+        hosts = findings_of(tried)
+        has_repository = any(findings.has_data_repository for findings in hosts) or has_data_repository(settings)
         if has_repository and not requested.playbook:
-            return self._try(dataclasses.replace(requested, playbook=BACKUP_DATA), task_vars)
+            chosen = self._try(dataclasses.replace(requested, playbook=BACKUP_DATA), task_vars)
+            return {**chosen, "omits_remote_copies": any(findings.has_remote_copies for findings in hosts)}
         remedy, user = (caller.remedy_for(trial), caller.user) if caller else ("", "")
         lines = trial.judge(tried, given, remedy, user)
         return {"lines": lines, "playbook": trial.playbook, "has_data_repository": has_repository}

@@ -82,6 +82,11 @@ EXAMPLES = r"""
 RETURN = r"""
 lines: {description: What the trial has shown., returned: success, type: list, elements: str}
 has_data_repository: {description: Whether C(swarm_data_repository) is set., returned: success, type: bool, version_added: 1.2.0}
+omits_remote_copies:
+  description: Whether C(swarm_copies) has a destination away from the controller, which the chosen playbook does not fill.
+  returned: if the trial has chosen C(backup_data)
+  type: bool
+  version_added: 2.0.0
 playbook: {description: The given or chosen playbook., returned: success, type: str, version_added: 2.0.0}
 directory: {description: The given or chosen directory., returned: success, type: str, version_added: 2.0.0}
 """

@@ -136,6 +136,7 @@ class _Tried:
     playbook: str
     directory: str
     has_data_repository: bool = False
+    omits_remote_copies: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -187,6 +188,8 @@ def plan(play: Play) -> SchedulePlan:
         if options.state == "present":
             tried = play.outcome("tried", _Tried, host.name).read_as(_Tried)
             options = dataclasses.replace(options, playbook=tried.playbook, directory=tried.directory)
+            if tried.omits_remote_copies:
+                _require_archive_schedule(options, host)
             step, lines = _installation(options, host)
             former = play.outcome("former", _StatResult, host.name).value
             lines += _check_replaced(options, host, has_moved=bool(former and not former.stat.exists))
@@ -265,7 +268,9 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
     """Warn if no schedule will write to the data repository. The user's own playbook may do so."""
     if options.playbook == BACKUP_DATA or not options.playbook.startswith("quorate.swarm."):
         return []
-    if any(other.name != options.name for other in _data_schedules(options, host)):  # one of the same name is replaced
+    if any(
+        other.name != options.name for other in _schedules_of(BACKUP_DATA, options, host)
+    ):  # one of the same name is replaced
         return []
     return [
         warning(
@@ -276,22 +281,35 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
     ]
 
 
+def _require_archive_schedule(options: ScheduleOptions, host: _ControlHost) -> None:
+    """Raise Refused unless another schedule fills swarm_copies, which may be the only backup away from the controller."""
+    if any(schedule.name != options.name for schedule in _schedules_of(BACKUP, options, host)):
+        return
+    archives = as_options({"schedule_name": f"{options.name}-archives", "schedule_playbook": BACKUP})
+    raise Refused(
+        f"schedule {BACKUP_DATA}",
+        "it copies nothing to swarm_copies, and no other schedule would fill that",
+        f"To fill it, first repeat this command with {archives}. "
+        f"To do without these copies, add {as_options({'schedule_playbook': BACKUP_DATA})}",
+    )
+
+
 def _playbook_by_installed(options: ScheduleOptions, host: _ControlHost) -> str:
     """Return the default playbook if the installed schedules decide it. Empty if the data repository does.
 
     A schedule that stores the data goes on doing so, and gets no second one beside it.
     """
-    storing = list(_data_schedules(options, host))
+    storing = list(_schedules_of(BACKUP_DATA, options, host))
     if any(schedule.name == options.name for schedule in storing):
         return BACKUP_DATA
     arguments = list(map(str, options.arguments))
     return BACKUP if any(schedule.covers(arguments) for schedule in storing) else ""
 
 
-def _data_schedules(options: ScheduleOptions, host: _ControlHost) -> t.Iterator[InstalledSchedule]:
-    """Yield the installed schedules that run backup_data with the same inventory."""
+def _schedules_of(playbook: str, options: ScheduleOptions, host: _ControlHost) -> t.Iterator[InstalledSchedule]:
+    """Yield the installed schedules that run a playbook with the same inventory."""
     for schedule in installed_schedules(host.locks):
-        if schedule.playbook == BACKUP_DATA and schedule.inventory == posixpath.normpath(options.inventory):
+        if schedule.playbook == playbook and schedule.inventory == posixpath.normpath(options.inventory):
             yield schedule
 
 
@@ -313,6 +331,8 @@ def _check_replaced(options: ScheduleOptions, host: _ControlHost, *, has_moved: 
         raise Refused(f"schedule {options.playbook}", cause, remedy)
     has_same_arguments = schedule.arguments == list(map(str, options.arguments))
     if has_same_arguments and (schedule.playbook, options.playbook) == (BACKUP, BACKUP_DATA):
+        if any(other.name != options.name for other in _schedules_of(BACKUP, options, host)):
+            return
         yield warning(
             f"{schedule.name} will store the swarm's state in its recovery points, and no longer in swarm_copies. "
             "To have both, repeat this command with "

@@ -69,6 +69,7 @@ class PreflightFindings:
         default_factory=list
     )  #: compared variables that the schedule sets with -e
     has_data_repository: bool = False
+    has_remote_copies: bool = False  #: whether swarm_copies has a destination that is no directory of the controller
     in_home: list[str] = dataclasses.field(
         default_factory=list
     )  #: variables with a repository or destination below `~`
@@ -115,6 +116,9 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
             if values.get(name):
                 Monitor.parse(values[name], name)
         destinations = [parse_copy_entry(copy) for copy in values.get("swarm_copies") or ()]
+        findings.has_remote_copies = not all(
+            entry.get("host") == "localhost" and "directory" in entry for entry in destinations
+        )
         if escrow := escrow_of(action, settings):
             escrow.entries()
         if (file := values.get("swarm_escrow_file")) and not os.path.exists(parse_path(file)):

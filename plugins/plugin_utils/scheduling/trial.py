@@ -170,10 +170,9 @@ class ScheduleTrial:
         )
 
 
-def found_data_repository(result: ScheduleTrialResult) -> bool:
-    """Whether the scheduled run has a swarm_data_repository for any host."""
-    hosts = PreflightFindings.in_output(result.preflight.output) if result.preflight else []
-    return any(findings.has_data_repository for findings in hosts)
+def findings_of(result: ScheduleTrialResult) -> list[PreflightFindings]:
+    """Return what the scheduled run has found for each host."""
+    return PreflightFindings.in_output(result.preflight.output) if result.preflight else []
 
 
 def _error_of(run: TrialRun) -> str:

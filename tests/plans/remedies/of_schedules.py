@@ -60,7 +60,9 @@ def _trial(call: Call) -> Json:
         raise Failed(error)
     has_repository = call.host.get("has_data_repository", False)
     playbook = call.options["playbook"] or (BACKUP_DATA if has_repository else BACKUP)
-    return {"changed": False, "playbook": playbook, "directory": "/srv", "has_data_repository": has_repository}
+    omits = has_repository and not call.options["playbook"] and call.host.get("has_remote_copies", False)
+    chosen = {"playbook": playbook, "directory": "/srv", "omits_remote_copies": omits}
+    return {"changed": False, "has_data_repository": has_repository, **chosen}
 
 
 def _grep(call: Call, words: list[str]) -> tuple[int, str]:
@@ -180,6 +182,31 @@ def archives_beside_the_data(user: User, words: str) -> None:
         succeeds(user.add_options(attempt, attempt.after(words)))
         succeeds(user.run("schedule"))
         assert _scheduled_playbooks(user) == [BACKUP_DATA, BACKUP]
+
+
+no_remedy("the cause of the two remedies below", PLANNER, "it copies nothing to swarm_copies")
+
+
+@remedy(PLANNER, "To fill it, first repeat this command")
+def off_site_archives_go_on_beside_the_data(user: User, words: str) -> None:
+    with control_host(user) as host:
+        succeeds(user.run("schedule"))
+        host.update(has_data_repository=True, has_remote_copies=True)
+        refused = user.run("schedule")
+        assert refused.failed and _scheduled_playbooks(user) == [BACKUP]
+        succeeds(user.add_options(refused, refused.after(words).partition(". To do without")[0]))
+        assert "no longer in swarm_copies" not in succeeds(user.run("schedule")).output
+        assert _scheduled_playbooks(user) == [BACKUP_DATA, BACKUP]
+
+
+@remedy(PLANNER, "To do without these copies")
+def off_site_archives_are_declined(user: User, words: str) -> None:
+    with control_host(user) as host:
+        host.update(has_data_repository=True, has_remote_copies=True)
+        refused = user.run("schedule")
+        succeeds(user.add_options(refused, refused.after(words)))
+        succeeds(user.run("schedule"))
+        assert _scheduled_playbooks(user) == [BACKUP_DATA]
 
 
 def _scheduled_playbooks(user: User) -> list[str]:

@@ -123,3 +123,15 @@ def test_without_a_trial_only_a_visible_inventory_shows_that_there_is_no_reposit
     assert not foresee_data_repository(settings("", groups={"swarm_managers": ["m1"]}), ["-f", "9"])
     with pytest.raises(Refused, match="schedule_playbook=quorate.swarm.backup_data"):
         foresee_data_repository(settings("", groups=groups), arguments)
+
+
+@pytest.mark.parametrize(
+    ("destination", "is_remote"),
+    [
+        ("/srv/archives", False),
+        ({"host": "nas", "directory": "/srv/archives"}, True),
+        ({"host": "localhost", "repository": "s3:s3.example.org/archives", "password": "x"}, True),
+    ],
+)
+def test_a_destination_away_from_the_controller_is_noticed(destination, is_remote):
+    assert findings("backup", swarm_copies=[destination]).has_remote_copies is is_remote

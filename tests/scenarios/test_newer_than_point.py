@@ -65,7 +65,9 @@ def test_a_survivor_gives_way_to_a_named_point_but_not_to_all(lab_factory, playb
         asked = site.run(*request, check_rc=False)
 
         assert asked.rc == 2 and "It may be NEWER" in asked.stdout, asked.readable()[-6000:]
-        assert markers.identities(markers.tasks(lab, 2)) == expected
+        assert worker.run(f"cat {VOLUMES}/photos/_data/id {VOLUMES}/orders/_data/id").stdout.split() == [
+            *expected.values()
+        ]
 
         site.run(*request, "swarm_data_keep_content=volume/orders")
 

@@ -103,7 +103,10 @@ def outcomes(result: dict[str, Any]) -> dict[str, str]:
 
 def test_check_mode_predicts_the_moves_and_changes_nothing(lab: Lab, playbook: RunPlaybook, module: RunModule) -> None:
     before = identities(lab, *SERVICES)
-    result = module(lab, "m1", "swarm_rebalance", check_mode=True, services=["*"])
+    blind = module(lab, "m1", "swarm_rebalance", check_mode=True, services=["broken"])
+    assert outcomes(blind) == {"broken": "local_data"}  # without its image, nothing rules out an anonymous volume
+    none: dict[str, list[object]] = {node["ID"]: [] for node in ask(lab.hosts["m1"], "GET", "/nodes")}
+    result = module(lab, "m1", "swarm_rebalance", check_mode=True, services=["*"], anonymous_volumes=none)
     assert result["changed"], result
     assert outcomes(result) == {
         "agent": "global",

@@ -71,6 +71,7 @@ def printed_options(run: Run) -> list[str]:
 
 
 def test_health(swarm: Site) -> None:
+    assert swarm.play("backup").status == 0
     compare(swarm, "health", swarm.play("health"), most_lines=6)
 
 
@@ -107,7 +108,7 @@ def test_recover_quorum(swarm: Site) -> None:
     [
         ("default_rotate_unlock_key", "rotate_unlock_key", {}, 0),
         ("default_plan", "remove_node", {"remove_node_node": "w1"}, 2),
-        ("default_health", "health", {"health_fault_tolerance": 2}, 2),
+        ("default_health", "health", {"health_fault_tolerance": 2, "health_backup_hours": 0}, 2),
         ("default_refusal", "backup", {"backup_cluster_id": "blue".ljust(25, "0")}, 2),
     ],
 )

@@ -38,7 +38,8 @@ def sixteen_services(site: Site) -> dict[str, Any]:
             "constraints": [f"node.id=={host['node']}"],
         }
     second = {**repository, "repository": f"local:{site.controller}/second", "name": "second"}
-    return {"swarm_data_repository": repository, "swarm_data_copies": [second]}
+    tolerant = {"swarm_data_select": [], "swarm_require_readiness": False}
+    return {"swarm_data_repository": repository, "swarm_data_copies": [second], **tolerant}
 
 
 def screen(run: Run, status: int = 0) -> list[str]:

@@ -55,7 +55,8 @@ argument_specs:
         description:
           - Maximum age in hours of each swarm's newest valid archive, or V(0) to skip the backup checks. The archives
             inside recovery points count too.
-          - If unset, it is O(health_data_hours) for a swarm with C(swarm_copies) or C(swarm_data_repository), else V(0).
+          - If unset, it is O(health_data_hours) for a swarm with C(swarm_copies) or C(swarm_data_repository), else
+            V(0).
         type: float
       health_data_hours:
         description:

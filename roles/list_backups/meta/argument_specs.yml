@@ -9,8 +9,8 @@ argument_specs:
       - It names each place that it could not read.
     options:
       list_backups_require_all:
-        description: Fail if any manager, destination or repository cannot be read. With V(false), an unreadable location
-          fails the run only if no backup was found.
+        description: Fail if any manager, destination or repository cannot be read. With V(false), an unreadable
+          location fails the run only if no backup was found.
         type: bool
         default: true
       list_backups_inspect:

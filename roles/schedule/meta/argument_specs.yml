@@ -18,8 +18,8 @@ argument_specs:
       schedule_playbook:
         description:
           - Fully qualified name or absolute path of the playbook.
-          - The default is C(quorate.swarm.backup_data) if the scheduled run has a C(swarm_data_repository), and no other
-            schedule on the host stores its data. Otherwise it is C(quorate.swarm.backup).
+          - The default is C(quorate.swarm.backup_data) if the scheduled run has a C(swarm_data_repository), and no
+            other schedule on the host stores its data. Otherwise it is C(quorate.swarm.backup).
         type: str
         default: ""
       schedule_inventory:

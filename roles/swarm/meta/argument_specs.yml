@@ -362,7 +362,8 @@ argument_specs:
         description:
           - Restore some of the data from another recovery point, such as V(service/db=20260131T020304Z). Keys are
             services, stacks, volumes or paths. These copies are restored even if they are suspect, with those that were
-            paused or dumped together with them. What a surviving node has in their place is set aside. Set it with C(-e) for a single run.
+            paused or dumped together with them. What a surviving node has in their place is set aside. Set it with
+            C(-e) for a single run.
         type: dict
         default: {}
         version_added: 1.2.0

@@ -32,8 +32,8 @@ argument_specs:
           - Verify the data and the archive of each swarm's latest recovery point. C(swarm_recovery_point) selects
             another point, and implies this option. The data is restored into scratch volumes, and the check command of
             each service runs on it.
-          - If unset, it is V(true) with C(swarm_data_repository), unless C(swarm_archive) names an archive. The archives
-            in C(swarm_archive_on) or C(swarm_archive_restic) are then verified too.
+          - If unset, it is V(true) with C(swarm_data_repository), unless C(swarm_archive) names an archive. The
+            archives in C(swarm_archive_on) or C(swarm_archive_restic) are then verified too.
         type: bool
       verify_backup_data_select:
         description:

@@ -156,7 +156,7 @@ def test_lost_managers_are_fenced_joined_and_survive_a_reboot(shop, type_command
 
 @pytest.mark.timeout(1800)
 def test_restore_on_new_hosts_and_a_fenced_one_and_then_of_one_service(shop, type_commands):
-    assert list(RESTORE) == [2, 3, 5, 6]
+    assert list(RESTORE) == [2, 3, 6]
     original_id = cluster_id(shop)
     type_commands(RESTORE[2] + RESTORE[6])
     shop.host("m3").kill()
@@ -173,7 +173,7 @@ def test_restore_on_new_hosts_and_a_fenced_one_and_then_of_one_service(shop, typ
     assert shop.host("w1").docker("volume", "ls", "--quiet") == ""
     assert "The swarm was restored from" in type_commands(plan.rpartition("To carry out the plan:")[2].strip() + "\n")
     assert_whole(shop, original_id)
-    type_commands(RESTORE[5] + RESTORE[6])
+    type_commands(RESTORE[6])
     reboot_m3(shop)
     assert_whole(shop, original_id)
 

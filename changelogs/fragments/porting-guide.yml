@@ -28,7 +28,7 @@ breaking_changes:
     see what is added, and make room for it. To back up only labelled services, set ``swarm_data_select: []``.
   - >-
     ``swarm_require_readiness`` defaults to true: ``backup_data``, ``verify_backup`` and ``health`` fail if a service
-    would not return, also for a database in an anonymous volume. Run ``backup_data``, and close or accept each gap as
+    would not return, also for data in an anonymous volume. Run ``backup_data``, and close or accept each gap as
     it says.
   - >-
     With a data repository, ``verify_backup`` tests the data, and reads a twelfth of the repository. Its host needs
@@ -62,9 +62,9 @@ breaking_changes:
     job (``service_purpose_unclear``). Add ``quorate.swarm.job: "true"`` to such jobs in your stack files. Job modes and
     the jobs of swarm-cronjob, Ofelia, Cirona, Docker Flow Cron and doco-cd need no label.
   - >-
-    ``drain_managers``, ``maintain``, ``remove_node``, ``move_data``, ``bootstrap`` and a cold ``backup`` refuse to
-    replace a task that has written to an anonymous volume, and ``rebalance`` skips it. Mount a named volume there, or
-    add the printed ``SERVICE:PATH`` to ``swarm_disposable_volumes``.
+    ``drain_managers``, ``maintain``, ``remove_node``, ``move_data``, ``bootstrap``, a cold ``backup`` and
+    ``health_remedy`` refuse to replace a task that has written to an anonymous volume, and ``rebalance`` skips it. Mount
+    a named volume there, or add the printed ``SERVICE:PATH`` to ``swarm_disposable_volumes``.
   - >-
     ``rebalance`` inspects the workers too. Add them to the inventory, and to your own play. Without them, or without
     the option ``anonymous_volumes`` of ``swarm_rebalance``, a service moves only if the manager's copy of its image

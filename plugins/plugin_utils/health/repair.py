@@ -159,7 +159,9 @@ def _obstacle(
     """Return why the state of a node, or its data, forbids a remedy. Empty if nothing does."""
     if problem := reason_to_skip(swarm, member, troubles.obstacle(member.host), remedy, replacement):
         return problem
-    refusal = _impact(workloads, member, remedy).refusal(f"{remedy} {member.name}", prefix=SITE_PREFIX)
+    impact = _impact(workloads, member, remedy)
+    attempted = f"{remedy} {member.name}"
+    refusal = impact.refusal(attempted, prefix=SITE_PREFIX) or impact.loss_refusal(attempted, prefix=SITE_PREFIX)
     return f"{refusal.cause}. {refusal.remedy}" if refusal else ""
 
 

@@ -984,6 +984,16 @@ def test_a_restart_holds_local_data_and_a_replacement_is_refused_for_it() -> Non
     assert remedy_for(infos, "replace", swarm_allow_empty_volumes=True).steps
 
 
+def test_a_restart_is_refused_for_the_files_in_an_anonymous_volume() -> None:
+    infos = with_database(unreachable("m3", m3=away("m3", "quorum_lost")))
+    (task,) = infos["m1"]["workloads"]["tasks"]
+    written = [{"task_id": task["id"], "target": "/index"}]
+    infos["m3"] = {**infos["m3"], "workloads": {**infos["m1"]["workloads"], "anonymous_volumes": written}}
+    refused = remedy_for(infos, "restart")
+    assert not allowed(refused) and "add db:/index to swarm_disposable_volumes" in refused.lines[0]
+    assert remedy_for(infos, "restart", swarm_disposable_volumes=["db:/index"]).steps
+
+
 @pytest.mark.parametrize(("joined_through", "restarted"), [(0, []), (2, ["w1"])])
 def test_a_replacement_restarts_first_only_if_it_has_joined_through_a_lost_manager(joined_through, restarted):
     infos = unreachable("m3", m3={"unreachable": True})

@@ -77,7 +77,7 @@ options:
             version_added: 1.1.0
           room:
             description:
-              - The free bytes of the repository, for data that is new to it. If the files of all such data are larger, the
+              - This host's share of the repository's free bytes, for data that is new to it. If all such data is larger, the
                 largest groups are refused before anything is paused.
             type: int
             version_added: 2.0.0
@@ -140,6 +140,11 @@ options:
     type: dict
     default: {}
     version_added: 1.3.0
+  only_measure:
+    description: Store nothing, and return RV(new_sizes).
+    type: bool
+    default: false
+    version_added: 2.0.0
   tags:
     description: Tags for the snapshots.
     type: list
@@ -208,6 +213,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+new_sizes:
+  description: With O(only_measure), the bytes that each group would add to the repository, going by its data with a C(room).
+  returned: always
+  type: list
+  elements: int
+  version_added: 2.0.0
 stored:
   description: The volumes and bind mounts that were stored.
   returned: always
@@ -321,6 +332,7 @@ ARGUMENTS: dict[str, t.Any] = {
     },
     "image_snapshots": {"type": "dict", "default": {}},
     "optional_images": {"type": "list", "elements": "str", "default": []},
+    "only_measure": {"type": "bool", "default": False},
     "tags": {"type": "list", "elements": "str", "default": []},
     "private_paths": {"type": "list", "elements": "path", "default": []},
     "time_limit": {"type": "int", "default": 0},

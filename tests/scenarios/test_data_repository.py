@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import re
 import shutil
 import socket
@@ -111,6 +112,19 @@ def test_a_new_volume_that_cannot_fit_is_found_before_a_pause(site, is_compressi
     finally:
         host.run("docker service rm videos")
         wait_until(lambda: host.docker("volume", "rm", "videos", check=False), timeout=60, what="an unused volume")
+
+
+def test_two_nodes_do_not_fill_the_disk_together(site, lab_factory):
+    with lab_factory(1, 1) as lab:
+        for name in ("m1", "w1"):
+            markers.create(lab.host("m1"), f"on_{name}", name, f"--constraint=node.hostname=={name}")
+        markers.tasks(lab, 2)
+        for name, size in (("m1", 15), ("w1", 16)):
+            lab.host(name).run(f"head -c {size}m /dev/urandom > /var/lib/docker/volumes/{name}/_data/large")
+        subprocess.run(["mount", "-o", "remount,size=32m", site.repository.parent], check=True)
+        run = dataclasses.replace(site, lab=lab).run("backup_data", check_rc=False, env=STATS)
+    assert "add w1 to swarm_disposable_volumes" in failure_of(run) and "disk is full" not in failure_of(run)
+    assert run.stats["quorate_backup_data"]["swarms"][0]["volumes"] == 1
 
 
 def test_a_default_image_that_does_not_fit_is_left_out_as_check_mode_says(site):

@@ -62,6 +62,7 @@ class DataBackupResult:
     paused: float = 0.0  #: seconds of the longest pause
     pauses: list[PauseSpan] = dataclasses.field(default_factory=list)
     unpaused: list[str] = dataclasses.field(default_factory=list)  #: the sources that proved to need no pause
+    new_sizes: list[int] = dataclasses.field(default_factory=list)  #: bytes of each group, if they were only measured
     notes: list[str] = dataclasses.field(default_factory=list)
     steps: list[Step] = dataclasses.field(default_factory=list)
     changed: bool = True

@@ -88,6 +88,7 @@ _OPENED = ("__backup_data_info", "__backup_data_plan", "__backup_data_searched",
 @dataclasses.dataclass(kw_only=True)
 class TransfersPlan(Plan):
     steps: dict[str, NodeBackupStep] = dataclasses.field(default_factory=dict)
+    measuring: list[str] = dataclasses.field(default_factory=list)  #: the hosts that measure their new data first
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -214,12 +215,13 @@ def _unmatched(points: t.Sequence[NewPoint]) -> list[str]:
     return [problem for problem, is_matched in matches.items() if not is_matched]
 
 
-@PLANNER.phase(required=_OPENED)
+@PLANNER.phase(required=_OPENED, optional=["__backup_data_measured"])
 def transfers(play: Play) -> TransfersPlan:
     """Assign each node its uploads, now that the lineages are known from the repository."""
     decided = TransfersPlan()
     for point in _opened_points(play):
         decided.steps.update(node_steps(point))
+        decided.measuring += point.hosts_sharing_room
     return decided
 
 

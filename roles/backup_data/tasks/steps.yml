@@ -37,6 +37,11 @@
   register: __backup_data_transfers
   run_once: true
 
+- name: Divide the free space of the repository among the new data
+  ansible.builtin.include_tasks: room.yml
+  when: __backup_data_transfers.measuring | length > 0
+  run_once: "{{ not __backup_data_transfers.measuring | default([]) }}" # skip once, not once per host
+
 - name: Archive the swarm state
   quorate.swarm.swarm_backup:
     method: hot

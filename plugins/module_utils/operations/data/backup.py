@@ -77,6 +77,10 @@ class _UploadGroup:
         must_fit = (given["room"] is not None and self.method != "dump" for given in self.options["data"])
         return list(itertools.compress(self.items, must_fit))
 
+    @property
+    def new_size(self) -> int:
+        return sum(item.allocated for item in self.new_items)
+
 
 class DataBackup:
     """One run of swarm_data_backup. A group that fails does not keep the others from being stored."""
@@ -95,6 +99,8 @@ class DataBackup:
         """Raises CopyFailed, which names everything that was not stored."""
         with ended_with_controller(), hold_data_lock(self._params["run"], check=self._host.check):
             self._host.engine.version()  # fails with the reason if the engine is down
+            if self._params["only_measure"]:
+                return DataBackupResult(new_sizes=[group.new_size for group in self._groups()], changed=False)
             if not self._host.check:
                 remove_leftovers(self._volumes, "backup")
             with self._steps.step("open the repository"):
@@ -114,13 +120,17 @@ class DataBackup:
             raise CopyFailed("back up all data of this node", " ".join(self._failures))
         return self._result
 
-    def _store_all(self) -> None:
-        """Store small files, dumps, images and large files in that order, so that a slow upload cannot starve the others."""
+    def _groups(self) -> list[_UploadGroup]:
+        """Find and measure the groups, and return them smallest first."""
         groups = []
         for options in self._params["groups"]:
             with self._record_failure():
                 groups.append(_UploadGroup(options, self._items(options)))
-        groups = self._fitting(sorted(groups, key=lambda group: group.size))
+        return sorted(groups, key=lambda group: group.size)
+
+    def _store_all(self) -> None:
+        """Store small files, dumps, images and large files in that order, so that a slow upload cannot starve the others."""
+        groups = self._fitting(self._groups())
         dumps = [group for group in groups if group.method == "dump"]
         small = [group for group in groups if group.method != "dump" and group.size <= SMALL_BYTES]
         large = [group for group in groups if group.method != "dump" and group.size > SMALL_BYTES]
@@ -146,13 +156,13 @@ class DataBackup:
         room = min((free for free in given if free is not None), default=0)
         fitting = []
         for group in groups:
-            size = sum(item.allocated for item in group.new_items)
+            size = group.new_size
             if size <= room:
                 room -= size
                 fitting.append(group)
                 continue
             largest = max(group.new_items, key=lambda item: item.allocated).location.data
-            cause = f"it has {size_text(size)}, and the repository has room for {size_text(room)}"
+            cause = f"it has {size_text(size)}, and beside the other new data, the repository has room for {size_text(room)}"
             remedy = (
                 f"Nothing was paused for it. Free space there. If it may be lost, add {largest.source} to "
                 "swarm_disposable_volumes. If it would fit when compressed, select it by name too, as in "

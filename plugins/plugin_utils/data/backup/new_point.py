@@ -23,6 +23,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.optional
     optional_copies,
     with_optional,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.room import shares_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_needs import needs_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import Suspects
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
@@ -121,9 +122,26 @@ class NewPoint:
         return self.images.without_room(self._opened.free, self._opened.images.get(self.cluster_id, []))
 
     @property
-    def room(self) -> int | None:
-        """The free bytes of the repository, if it is a directory."""
-        return self._opened.free if self._opened else None
+    def hosts_sharing_room(self) -> list[str]:
+        """The hosts that measure their new data first, because together they could fill a repository directory."""
+        hosts = sorted(
+            {self._swarm.hosts[node_id] for node_id, dummy in self.unasked_new_data if node_id in self._swarm.facts}
+        )
+        return hosts if len(hosts) > 1 and self._opened and self._opened.free is not None else []
+
+    def room_of(self, node_id: str) -> int | None:
+        """Return the bytes of new data that a node may store. None if the free space of the repository is unknown."""
+        free = self._opened.free if self._opened else None
+        return self._shares.get(self._swarm.hosts[node_id], free)
+
+    @functools.cached_property
+    def _shares(self) -> dict[str, int]:
+        if not self._play.has_result("measured") or self._opened is None or self._opened.free is None:
+            return {}
+        results = {
+            host: self._play.outcome("measured", DataBackupResult, host).value for host in self.hosts_sharing_room
+        }
+        return shares_of(self._opened.free, {host: result.new_sizes for host, result in results.items() if result})
 
     @functools.cached_property
     def unasked_new_data(self) -> set[tuple[str, LocalData]]:

@@ -122,7 +122,7 @@ def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
         chosen_for=point.comparison.chosen.get(key, []),
         excludes=point.selection.excludes[key],
         network=is_network,
-        room=point.room if key in point.unasked_new_data else None,
+        room=point.room_of(node_id) if key in point.unasked_new_data else None,
     )
 
 

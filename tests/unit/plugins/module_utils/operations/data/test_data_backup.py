@@ -410,3 +410,12 @@ def test_new_data_that_cannot_fit_is_refused_without_a_pause(back_up, node, room
     assert list(stored(result)) == expected
     assert [event for event in node.events if event.startswith("pause")] == [f"pause {name}" for name in expected]
     assert [name for name in sizes if f"add {name} to swarm_disposable" not in result.get("msg", "")] == expected
+
+
+def test_measuring_stores_and_pauses_nothing(back_up, node):
+    for name in ("new", "known"):
+        node.volume(name, file="x" * 100_000)
+        node.container(name, name)
+    result = back_up({"data": [{"source": "new", "room": 1}]}, group("known"), only_measure=True)
+    assert sorted(size >= 100_000 for size in result["new_sizes"]) == [False, True]
+    assert (result["stored"], result["changed"], node.events) == ([], False, [])

@@ -63,7 +63,8 @@ def test_with_only_a_repository_each_gap_is_red_until_its_setting_is_pasted(lab_
         host.run("docker run --name build busybox touch /program && docker commit build local:1 && docker rm build")
         create = "docker service create --detach --no-resolve-image --stop-signal KILL"
         host.run(
-            f"{create} --name shop --mount src=shop,dst=/d --mount type=bind,src=/srv/uploads,dst=/u busybox sleep 1d"
+            f"{create} --name shop --mount src=shop,dst=/d --mount type=bind,src=/srv/uploads,dst=/u "
+            "--mount dst=/var/cache --mount dst=/unused busybox sh -c 'date >/var/cache/page; sleep 1d'"
         )
         site = {"swarm_data_repository": str(tmp_path / "points"), "verify_backup_host": "m1"}
 
@@ -84,13 +85,14 @@ def test_with_only_a_repository_each_gap_is_red_until_its_setting_is_pasted(lab_
             "cinema": "--mount type=bind,src=/srv/videos,dst=/videos,readonly busybox sleep 1d",
             "declined": "--label quorate.swarm.backup=false --mount src=declined,dst=/d busybox sleep 1d",
             "postgres": "--mount dst=/pg busybox sh -c 'echo 17 >/pg/PG_VERSION; sleep 1d'",
+            "notes": "--mount dst=/app busybox sh -c 'sleep 2; date >/app/notes.sqlite; sleep 1d'",
             "covered": "--mount src=covered,dst=/d --mount dst=/d/base busybox sh -c 'date >/d/base/rows; sleep 1d'",
             "registry": "--mount dst=/var/lib/registry busybox sh -c 'date >/var/lib/registry/blob; sleep 1d'",
             "built": "--label quorate.swarm.backup.image=false local:1 sleep 1d",
         }
         for name, options in gaps.items():
             host.run(f"{create} --name {name} {options}")
-        wait_until(lambda: len(host.docker("ps", "--quiet").split()) == 7, timeout=120, what="seven tasks")
+        wait_until(lambda: len(host.docker("ps", "--quiet").split()) == 8, timeout=120, what="eight tasks")
         outputs, green = run_all()
         assert green == [False] * 4
         for output in outputs:

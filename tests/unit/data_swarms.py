@@ -71,6 +71,7 @@ def data_play(
     histories=None,
     node_labels=None,
     data_root=None,
+    anonymous=None,
     **options,
 ):
     """A play on a swarm. C(volumes), C(images) and further C(facts) are by host. The hosts of C(down) do not answer."""
@@ -94,7 +95,9 @@ def data_play(
         more = {"storage": HostStorage(name, f"id-{name}", [each.name for each in own]), **(facts or {}).get(name, {})}
         info["data"] = encode(DataInfo(own, (images or {}).get(name, []), keeps_digests, services, **more))
         info["engine"] = {"root_dir": data_root}
-        info["workloads"] = encode(WorkloadInfo.of(found))
+        info["workloads"] = encode(
+            dataclasses.replace(WorkloadInfo.of(found), anonymous_volumes=(anonymous or {}).get(name, []))
+        )
     return hosts.play({**infos, **dict.fromkeys(down, hosts.UNREACHABLE)}, task_results=task_results, **options)
 
 

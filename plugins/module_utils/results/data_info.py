@@ -61,7 +61,6 @@ class AnonymousMount:
     volume: str
     target: str
     size: int  #: bytes; a lower bound if it has very many files
-    has_database: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

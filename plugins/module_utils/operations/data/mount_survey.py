@@ -26,14 +26,12 @@ from ...results.data_info import AnonymousMount, ContainerMount, StandaloneConta
 
 _MOST_MEASURED_ENTRIES = 20_000
 _POSTGRESQL_FILES = ("PG_VERSION", "data/PG_VERSION", "pgdata/PG_VERSION", "[1-9][0-9]/docker/PG_VERSION")
-#: The files that show a data directory of PostgreSQL, MySQL, MariaDB or MongoDB.
-_DATABASE_FILES = (*_POSTGRESQL_FILES, "ibdata1", "WiredTiger")
 
 
 def anonymous_mounts(
     containers: t.Iterable[Json], volumes: t.Iterable[VolumeInfo], root: Path
 ) -> t.Iterator[AnonymousMount]:
-    """Measure the anonymous volumes that are below another mount, or have a database or a registry's images.
+    """Measure the anonymous volumes that are below another mount, or have a registry's images.
 
     The engine creates a volume for each VOLUME of an image, unless exactly that path is mounted.
     """
@@ -46,12 +44,11 @@ def anonymous_mounts(
             target = Path(os.path.normpath(mount["Destination"]))
             content = root / "volumes" / mount["Name"] / "_data"
             is_below_mount = any(Path(other["Destination"]) in target.parents for other in mounts)
-            has_database = _has_any(str(content), _DATABASE_FILES)
-            if is_below_mount or has_database or str(target) == REGISTRY_DIRECTORY:
+            if is_below_mount or str(target) == REGISTRY_DIRECTORY:
                 sizes = entry_sizes(content)
                 with contextlib.suppress(OSError):
                     if size := sum(itertools.islice(sizes, _MOST_MEASURED_ENTRIES)):
-                        yield AnonymousMount(service_of(container), mount["Name"], str(target), size, has_database)
+                        yield AnonymousMount(service_of(container), mount["Name"], str(target), size)
 
 
 def read_only_paths(containers: t.Iterable[Json], root: Path) -> dict[str, str]:

@@ -60,11 +60,14 @@ def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
         need = DataNeed("", lost.data.kind, lost.data.source, lost.mount["Source"], list(lost.slots))
         found[lost.service.name].data.append(need)
     for hidden in selection.hidden_volumes:
-        size = size_text(hidden.size)
-        reason = f"it has a database of {size}, and each new task starts with an empty one"
-        if hidden.is_below_copy:
+        reason = "the service has written to it, and each new task starts with an empty one"
+        if hidden.hidden_size:
+            size = size_text(hidden.hidden_size)
             reason = f"it hides {size} from the mount around it, and each new task starts without them"
-        remedy = f"Copy its content into a named volume, and mount that at {hidden.target}"
+        remedy = (
+            f"Copy its content into a named volume, and mount that at {hidden.target}. "
+            f"If it may be lost, add {hidden.service}:{hidden.target} to swarm_disposable_volumes"
+        )
         found[hidden.service].data.append(DataNeed(hidden.node_id, HIDDEN, hidden.target, reason=reason, remedy=remedy))
     for service, directory in unmounted_image_stores(selection):
         needs = found[service.name].data

@@ -10,6 +10,7 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import why_unfit
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import AnonymousVolume
 from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts as mount_table
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.mount_survey import bare_parents
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import AnonymousMount, VolumeInfo
@@ -28,13 +29,14 @@ CACHE = "REGISTRY_PROXY_REMOTEURL=https://registry.example.com"
 PUSHED = ImageOrigin("127.0.0.1:5000/shop:1", ["sha256:1"], "registry", is_registry_on_node=True, provider="registry")
 
 
-def night(*apps, facts=None, empty=(), accepted=(), origins=None):
+def night(*apps, facts=None, empty=(), accepted=(), origins=None, anonymous=()):
     """The readiness of each service, and the warnings, after a backup of everything on w1."""
     mounts = [own for one in apps for own in one.service["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"]]
     play = data_play(
         *apps,
         volumes={"w1": [own["Source"] for own in mounts if own["Type"] == "volume"]},
         facts={"w1": facts or {}},
+        anonymous={"w1": list(anonymous)},
         swarm_data_select=["all"],
         swarm_data_bind_mounts=True,
         swarm_disposable_volumes=["cache"],
@@ -100,16 +102,16 @@ def test_a_registry_without_a_volume_has_a_gap_of_its_own(environment, has_conte
 
 
 @pytest.mark.parametrize(
-    ("anonymous", "target", "has_database", "outcome"),
+    ("anonymous", "target", "is_cache", "outcome"),
     [
-        ("/var/lib/mysql", "/var/lib/mysql/data", True, "will not return"),
-        ("/var/lib/mysql", "/var/lib/mysql-files", True, "will not return"),
-        ("/var/www/html", "/var/www/html/wp-content", False, "returns"),
+        ("/var/lib/mysql", "/var/lib/mysql/data", False, "will not return"),
+        ("/var/lib/mysql", "/var/lib/mysql-files", False, "will not return"),
+        ("/var/www/html", "/var/www/html/wp-content", True, "returns"),
     ],
 )
-def test_an_anonymous_volume_above_or_beside_a_mount(anonymous, target, has_database, outcome):
-    facts = {"anonymous_mounts": [AnonymousMount("id-db", "a" * 64, anonymous, 7, has_database)]}
-    assert night(app("db", mount("files", target)), facts=facts)[0]["db"].outcome == outcome
+def test_an_anonymous_volume_above_or_beside_a_mount(anonymous, target, is_cache, outcome):
+    written = [AnonymousVolume("id-db.1@w1", anonymous, is_cache)]
+    assert night(app("db", mount("files", target)), anonymous=written)[0]["db"].outcome == outcome
 
 
 def test_an_exporter_depends_only_on_what_a_host_may_lack():
@@ -156,8 +158,8 @@ def test_a_running_service_without_files_gets_a_warning_and_no_gap(service, acce
 
 def test_a_mount_at_a_misspelt_path_does_not_hide_an_anonymous_database():
     database = app("db", mount("rows", "/var/lib/postgres/data"), mount("/srv/init.sql", "/init.sql"))
-    facts = {"anonymous_mounts": [AnonymousMount("id-db", "a" * 64, "/var/lib/postgresql/data", 7, True)]}
-    (gap,) = night(database, facts=facts, empty=["rows"])[0]["db"].alarms
+    written = [AnonymousVolume("id-db.1@w1", "/var/lib/postgresql/data")]
+    (gap,) = night(database, anonymous=written, empty=["rows"])[0]["db"].alarms
     assert "anonymous volume at /var/lib/postgresql/data" in gap.problem
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import AnonymousVolume
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import AnonymousMount
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.hidden_volumes import HiddenVolume
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
@@ -34,23 +35,29 @@ def test_an_anonymous_volume_hides_a_part_of_a_copy(target, labels, disposable, 
         swarm_data_select=["all"],
         swarm_disposable_volumes=disposable,
     )
-    expected = [HiddenVolume("db", "id-w1", "/data/configdb", 7, is_below_copy=True)] if is_hidden else []
+    expected = [HiddenVolume("db", "id-w1", "/data/configdb", 7)] if is_hidden else []
     assert DataSelection(swarm_of(play), play.shared).hidden_volumes == expected
 
 
 @pytest.mark.parametrize(
-    ("mounts", "labels", "options", "has_database", "is_hidden"),
+    ("mounts", "labels", "options", "is_cache", "is_hidden"),
     [
-        ([], {}, {}, True, True),
-        ([], {}, {"swarm_data_select": ["stack/other"]}, True, True),
-        ([mount("files", "/var/lib")], {"backup": "false"}, {}, True, True),
-        ([], {}, {}, False, False),
-        ([], {}, {"swarm_disposable_volumes": ["db:/var/lib/mysql"]}, True, False),
-        ([mount("files", "/var/lib")], {"dump": "out", "restore": "in"}, {}, True, False),
+        ([], {}, {}, False, True),
+        ([], {}, {"swarm_data_select": ["stack/other"]}, False, True),
+        ([mount("files", "/var/lib")], {"backup": "false"}, {}, False, True),
+        ([], {}, {}, True, False),
+        ([], {}, {"swarm_disposable_volumes": ["db:/var/lib/mysql"]}, False, False),
+        ([mount("files", "/var/lib")], {"dump": "out", "restore": "in"}, {}, False, False),
+        ([mount("files", "/var/lib")], {"exclude": "/var/lib/mysql"}, {}, False, False),
     ],
 )
-def test_a_database_in_an_anonymous_volume(mounts, labels, options, has_database, is_hidden):
-    facts = {"anonymous_mounts": [AnonymousMount("id-db", "a" * 64, "/var/lib/mysql", 7, has_database)]}
-    play = data_play(app("db", *mounts, **labels), volumes={"w1": ["files"]}, facts={"w1": facts}, **options)
-    expected = [HiddenVolume("db", "id-w1", "/var/lib/mysql", 7, is_below_copy=False)] if is_hidden else []
+def test_an_anonymous_volume_to_which_a_server_has_written(mounts, labels, options, is_cache, is_hidden):
+    play = data_play(
+        app("db", *mounts, **labels),
+        volumes={"w1": ["files"]},
+        facts={"w1": {"anonymous_mounts": [AnonymousMount("id-db", "a" * 64, "/var/lib/mysql", 7)] * len(mounts)}},
+        anonymous={"w1": [AnonymousVolume("id-db.1@w1", "/var/lib/mysql", is_cache)]},
+        **options,
+    )
+    expected = [HiddenVolume("db", "id-w1", "/var/lib/mysql")] if is_hidden else []
     assert DataSelection(swarm_of(play), play.shared).hidden_volumes == expected

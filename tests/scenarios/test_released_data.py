@@ -70,7 +70,8 @@ def test_swarm_and_data_come_back_and_are_backed_up_again(lab_factory, playbook,
         for service in expected["services"]:
             assert tree_in_the_task(host, service) == newest[bind_sources.get(service, service)]
 
-        playbook(lab, "backup_data", site, typed(swarm_data_select="all,/srv/uploads"))
+        # The recorded services of later releases decline the saving of their image.
+        playbook(lab, "backup_data", site, typed(swarm_accepted_findings="recovery_gap:image"))
         points = playbook(lab, "remove_points", site, env=STATS).stats["quorate_remove_points"]["points"]
     assert sorted(point["complete"] for point in points) == [False] * incomplete + [True] * 3
     assert set(expected["points"]) < {point["id"] for point in points}

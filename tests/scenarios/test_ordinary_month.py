@@ -71,6 +71,7 @@ class Site:
         findings = ("WARNING single_manager", *findings)
         assert [*alarms(backup, warnings), *alarms(health, findings)] == []
         assert [pattern for pattern in findings if not re.search(pattern, health)] == []
+        return health
 
 
 def alarms(output, true_ones):
@@ -103,7 +104,9 @@ def test_the_first_backup(site):
     site.stacks.deploy_all()
     site.play("prepare")
     site.stacks.await_task("wordpress_install", "Complete")
-    site.day()
+    # Its restart policy is that of the servers in its stack, so only the user knows that it is a job.
+    health = site.day(findings=[r"service_purpose_unclear \(wordpress_install\)"], health_status=2)
+    site.stacks.docker(re.search(r"If it is a job, say so: docker (.+? wordpress_install)", health)[1])
 
 
 def test_one_job_rests_and_another_ends_during_the_backup(site):

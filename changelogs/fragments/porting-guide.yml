@@ -63,8 +63,8 @@ breaking_changes:
     the jobs of swarm-cronjob, Ofelia, Cirona, Docker Flow Cron and doco-cd need no label.
   - >-
     ``drain_managers``, ``maintain``, ``remove_node``, ``move_data``, ``bootstrap``, a cold ``backup`` and
-    ``health_remedy`` refuse to replace a task that has written to an anonymous volume, and ``rebalance`` skips it. Mount
-    a named volume there, or add the printed ``SERVICE:PATH`` to ``swarm_disposable_volumes``.
+    ``health_remedy`` refuse to replace a task that has written to an anonymous volume, and ``rebalance`` skips it.
+    Mount a named volume there, or add the printed ``SERVICE:PATH`` to ``swarm_disposable_volumes``.
   - >-
     ``rebalance`` inspects the workers too. Add them to the inventory, and to your own play. Without them, or without
     the option ``anonymous_volumes`` of ``swarm_rebalance``, a service moves only if the manager's copy of its image

@@ -37,7 +37,7 @@ EXPECTED = {
     "backup_data": (
         "backup_data",
         CASES["backup_data"],
-        22,
+        23,
         {"archive_fetch": 1, "backup": 1, "data_backup": 2, "info": 8, "repository_labels": 1},  # the last only once
     ),
     "health": ("health", one_swarm(), 13, {"backup_info": 3, "info": 3}),

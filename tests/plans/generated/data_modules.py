@@ -32,13 +32,15 @@ def _repository(call):
 
 def swarm_data_backup(swarm, call):
     disk, now, result, missing = swarm.disks[call.name], swarm.orchestrator.now, DataBackupResult(), []
-    for group in call.options["groups"]:
+    optional = {"method": "live", "data": [path for path in call.options["optional_paths"] if path["source"] in disk]}
+    for group in [*call.options["groups"], optional]:
         for data in group["data"]:
             stored = disk.get(data["source"])
             if stored is None:
                 missing.append(data["source"])
                 continue
-            stored.mark(data["lineage"], now if data["chosen"] else 0, data["chosen_for"])
+            if group is not optional:
+                stored.mark(data["lineage"], now if data["chosen"] else 0, data["chosen_for"])
             snapshot = _repository(call).add(call.options["tags"], {})
             swarm.snapshots[snapshot] = stored.content
             copy = (stored.kind, stored.source, group["method"], moment_text(now), snapshot, "data")

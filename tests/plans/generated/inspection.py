@@ -13,9 +13,10 @@ from unittest import mock
 from simulated import info as simulated
 from soak.services import BUSYBOX
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import MISSING
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import survey
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import mount_survey, survey
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts import info
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import read_storage
 
@@ -122,7 +123,8 @@ def _reading(disk):
     paths = SimpleNamespace(exists=disk.__contains__, lexists=lambda content: content.parent.name in disk, normpath=str)
     files = SimpleNamespace(path=paths)
     records = mock.patch.multiple(survey, read_lineages=lambda root: lineages, holder=lambda: None, os=files)
-    with records, mock.patch.object(read_storage, "read_copies", read_copies):
+    small_paths = mock.patch.object(mount_survey, "why_unfit", lambda source: "" if source in disk else MISSING)
+    with records, small_paths, mock.patch.object(read_storage, "read_copies", read_copies):
         yield
 
 

@@ -55,8 +55,6 @@ class Swarm:
         repository = {"repository": f"local:{folder}/repository", "password": "x", "initialize": True, "keep_last": 1}
         self.variables = {
             "swarm_data_repository": repository,
-            "swarm_data_select": ["all"],
-            "swarm_data_bind_mounts": True,
             "swarm_disposable_volumes": DISPOSABLE,
         }
 

@@ -11,6 +11,7 @@ its network volumes, whose content is in C(data) of one host only, and C(strange
 from __future__ import annotations
 
 import copy
+import time
 
 from simulated_swarm import Json, World
 
@@ -117,7 +118,7 @@ def swarm_data_backup(call: Call) -> Json:
                     "volume",
                     source,
                     group["method"],
-                    moment_text(),
+                    moment_text(time.time()),
                     snapshot[:8],
                     "content",
                     size,

@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic import Restic
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
@@ -116,7 +117,7 @@ def expire(monkeypatch):
     actions, timer = [], threading.Timer
 
     def noted(seconds, action):
-        assert seconds == LIMIT
+        assert seconds in (LIMIT, OPEN_TIMEOUT)
         actions[:] = [action]
         return timer(seconds, action)
 

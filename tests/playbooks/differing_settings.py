@@ -153,6 +153,7 @@ VALUES: dict[str, tuple[Any, Any]] = {
     "swarm_zone_label": ("rack", "room"),
     "unlock_restart_if_stuck": (True, False),
     "verify_backup_at": ("", "2020-01-01 00:00 +00:00"),
+    "verify_backup_data": (False, False),
     "verify_backup_level": ("manifest", "raft"),
     "verify_backup_newest": (1, 2),
 }

@@ -59,6 +59,7 @@ REQUIRED = (
     "swarm_data_select",
     "swarm_escrow_file",
     "swarm_unlock_keys",
+    "verify_backup_data",
 )
 #: The cases in which staging fails, also on its own.
 STAGING_FAILS = ("backup_data-staging_lacks_an_image", "backup-staging_is_refused", "maintain-no_outage_of_staging")

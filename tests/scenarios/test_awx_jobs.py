@@ -143,7 +143,8 @@ def test_the_notification_has_the_failures_of_health(awx, chat):
     workflow = awx.workflow("Swarm health check", limit="m1", health_fail_on="error")
     health = workflow.jobs["Swarm health"].artifacts["quorate_health"]
     assert workflow.failed
-    assert "backup_missing" in [finding["id"] for finding in health["swarms"][0]["findings"]]
+    # The first backup creates the repository in S3. Until then, health cannot know that it has no archive.
+    assert "data_repository_unreadable" in [finding["id"] for finding in health["swarms"][0]["findings"]]
     assert chat[1].pop()["text"] == f"Swarm health check workflow {workflow.id} failed. {' '.join(health['failures'])}"
 
 

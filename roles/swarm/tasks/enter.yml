@@ -5,7 +5,8 @@
 - name: Forget the results of earlier roles # noqa var-naming[no-role-prefix]
   ansible.builtin.set_fact:
     __swarm_delegates: []
-    __health_again: &none {unreachable: true}
+    __backup_data_measured: &none {unreachable: true}
+    __health_again: *none
     __health_diagnosis: *none
     __health_key: *none
     __health_remedy: *none

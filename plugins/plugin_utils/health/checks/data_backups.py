@@ -27,7 +27,7 @@ _BACK_UP = "ansible-playbook quorate.swarm.backup_data"
 
 def check_repository(data: DataHealth) -> Findings:
     for problem in dict.fromkeys(filter(None, (data.problem, data.record_problem))):
-        remedy = "Check swarm_data_repository, and that the controller reaches it"
+        remedy = f"Check swarm_data_repository, and that the controller reaches it. If it is new, back up: {_BACK_UP}"
         yield Finding("data_repository_unreadable", "error", problem.rstrip("."), remedy=remedy)
     if data.newest_failures:
         what = f"the newest recovery point, {data.newest_point}, is incomplete: {abridged(data.newest_failures, separator=' ')}"

@@ -58,12 +58,11 @@ def check_backups(data: DataHealth, accepted: AcceptedFindings, hours: float, no
     selected = [volume for volume in data.volumes if not (volume.skipped or volume.is_optional or data.problem)]
     missing = [volume for volume in _unaccepted("data_backup_missing", selected, accepted) if not volume.backup]
     # The next backup is due within the limit, so new data is in no more danger than the latest changes of other data.
-    new = [volume for volume in missing if data.newest_point and _is_new(volume, hours, now)]
-    if overdue := [volume for volume in missing if volume not in new]:
+    if overdue := [volume for volume in missing if not (data.newest_point and _is_new(volume, hours, now))]:
         what = f"there is no backup of {_names(overdue)}"
         yield Finding("data_backup_missing", "error", what, remedy=f"Back up the data: {_BACK_UP}")
-    elif new:
-        what = f"there is no backup yet of the new {_names(new)}"
+    elif missing:
+        what = f"there is no backup yet of the new {_names(missing)}"
         yield Finding("data_backup_missing", "warning", what, remedy=f"Back up the data: {_BACK_UP}")
     watched = _unaccepted("data_backup_old", selected, accepted)
     ages = [((now - moment(volume.backup.time)) / 3600, volume) for volume in watched if volume.backup]
@@ -103,10 +102,9 @@ def check_copies(backups: SwarmBackups) -> Findings:
         if copy.flaw is not Flaw.STAND_IN:
             continue
         what = f"the copy of {point.describe(copy)} in recovery point {point.id} is suspect: {copy.suspect}"
-        selector = copy.selector
         remedy = (
             "A restore takes the last dump. Repair the service or its data, and back it up. To prefer the "
-            f"files: ansible-playbook quorate.swarm.backup_data {as_options({'backup_data_give_up': selector})}"
+            f"files: ansible-playbook quorate.swarm.backup_data {as_options({'backup_data_give_up': copy.selector})}"
         )
         subject = min((use.service for use in copy.uses if not use.read_only), default=copy.source)
         yield Finding("data_copy_suspect", "warning", what, subject, remedy=remedy)

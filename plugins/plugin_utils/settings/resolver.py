@@ -32,13 +32,13 @@ ENTRY = "__swarm_entry"
 BORROWED = "borrowed_settings"
 #: The variables that have secrets, or belong with one that does. Their values never become part of a result.
 WITH_SECRETS = frozenset(
-    "swarm_archive_restic swarm_copies swarm_data_copies swarm_data_repository swarm_data_services swarm_escrow_file "
-    "swarm_escrow_program swarm_unlock_keys".split()
+    "swarm_archive_restic swarm_backup_former_passwords swarm_backup_password swarm_copies swarm_data_copies "
+    "swarm_data_repository swarm_data_services swarm_escrow_file swarm_escrow_program swarm_unlock_keys".split()
 )
 
 _COLLECTION = "quorate.swarm."
-#: Keys have their own parser, and the arguments of a command are passed on unchanged.
-_VERBATIM_LISTS = frozenset({"schedule_arguments", "swarm_unlock_keys"})
+#: Keys and passwords have their own parsers, and the arguments of a command are passed on unchanged.
+_VERBATIM_LISTS = frozenset({"schedule_arguments", "swarm_backup_former_passwords", "swarm_unlock_keys"})
 #: Endings of the lists whose items contain no spaces.
 _LISTS_OF_NAMES = ("_findings", "_hosts", "_jobs", "_managers", "_nodes", "_services")
 #: They describe the engine of one host.

@@ -219,6 +219,24 @@ argument_specs:
       - These variables may be in a vault, so they are read only by the steps that open the repository.
       - This entry point only documents the variables, and cannot be called.
     options:
+      swarm_backup_password:
+        description:
+          - The password that encrypts every backup that leaves a manager. Keep it in a vault, and a copy outside the
+            controller, because nothing can be restored without it. No node gets it.
+          - A repository's own C(password), or a destination's C(recipients), counts instead.
+        type: raw
+        no_log: true
+        default: ""
+        version_added: 2.0.0
+      swarm_backup_former_passwords:
+        description:
+          - Earlier passwords. They open what the current password does not, and a backup moves its repositories from
+            them to the current one.
+        type: list
+        elements: raw
+        no_log: true
+        default: []
+        version_added: 2.0.0
       swarm_data_repository:
         description:
           - Where recovery points are stored, as a dictionary or as a path with the default retention.

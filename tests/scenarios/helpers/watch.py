@@ -17,6 +17,8 @@ from threading import Thread
 
 #: An unlock key, a join token, or a password of a test.
 SECRET = re.compile(r"SWMKEY|SWMTKN|kept-from-everybody")
+#: The swarm_backup_password of the tests. SECRET finds it.
+BACKUP_PASSWORD = "kept-from-everybody-backups"
 _BYTES = re.compile(SECRET.pattern.encode())
 #: Where programs on a host leave what they need for a moment.
 TEMPORARY = ("root/.ansible", "home/labuser/.ansible", "tmp", "var/tmp")

@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read swarm_backup_password and its predecessors. Only the controller may have them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.module_utils.secrets import register_secret
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import trimmed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+
+PASSWORD = "swarm_backup_password"
+FORMER_PASSWORDS = "swarm_backup_former_passwords"
+
+_VAULT = "group_vars/all/backup_password.yml"
+#: Pasting it again replaces no password. The shell comment keeps the rest of a message out of the command.
+_MAKE_PASSWORD = (
+    f"mkdir -p group_vars/all && test ! -e {_VAULT} && echo {PASSWORD}: p$(openssl rand -hex 24) "
+    f"| ansible-vault encrypt --output {_VAULT} && ansible-vault view {_VAULT} # then use --ask-vault-pass"
+)
+
+
+def backup_password(settings: Settings) -> str:
+    """Return swarm_backup_password; empty if it is not set. Raises Refused, and AnsibleError for a closed vault."""
+    return _password(settings.get(PASSWORD), PASSWORD)
+
+
+def former_passwords(settings: Settings) -> list[str]:
+    """Return swarm_backup_former_passwords. A single text is one password, whatever it contains. Raises as above."""
+    given = settings.get(FORMER_PASSWORDS)
+    passwords = (_password(entry, FORMER_PASSWORDS) for entry in (given if isinstance(given, list) else [given]))
+    return [password for password in passwords if password]
+
+
+def missing_password(attempted: str) -> Refused:
+    """Return the refusal of a run that would store something outside a manager, and has nothing to encrypt it with."""
+    remedy = (
+        "Make a password, and keep a copy outside the controller: nothing can be restored without it. This command "
+        f"puts one into a vault, and shows it. Run it in the directory of the inventory: {_MAKE_PASSWORD}"
+    )
+    return Refused(attempted, f"{PASSWORD} is not set", remedy)
+
+
+def _password(value: t.Any, variable: str) -> str:
+    """Return a password as stock age and restic read it: without the line break that a vault often has at its end."""
+    if value is not None and not isinstance(value, str):
+        cause = "it is not a string, so it may differ from what you typed: without quotes, YAML reads 010 as 8"
+        raise Refused(f"use {variable}", cause, "Put it in quotes")
+    password = trimmed(value)
+    if password:
+        register_secret(password)
+    return password

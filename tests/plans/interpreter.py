@@ -36,7 +36,7 @@ from simulated import restic
 from simulated.call import Call, Failed, path_on
 from simulated.system import PROGRAMS
 from simulated_modules import MODULES
-from simulated_swarm import Json, World
+from simulated_swarm import BACKUP_PASSWORD, Json, World
 
 from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_plan, swarm_recovery_point
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
@@ -236,6 +236,7 @@ class Run:
             name: {
                 "inventory_hostname": name,
                 "ansible_host": self.world.hosts[name]["address"],
+                "swarm_backup_password": BACKUP_PASSWORD,
                 **facts,
                 **self.options,
             }

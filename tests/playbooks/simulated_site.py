@@ -18,12 +18,12 @@ from typing import Any
 from forms import differences
 from simulated.call import Call
 from simulated_modules import MODULES
-from simulated_swarm import World
+from simulated_swarm import BACKUP_PASSWORD, World
 
 #: The status of a run that was killed.
 KILLED = -signal.SIGKILL
-#: An unlock key or a join token.
-SECRET = re.compile(r"SWMKEY-1|SWMTKN-1")
+#: An unlock key, a join token or the password of the backups.
+SECRET = re.compile(f"SWMKEY-1|SWMTKN-1|{BACKUP_PASSWORD}")
 #: What Ansible, Jinja and Python say when the collection is wrong, and not its user or a host.
 DEFECT = re.compile(
     r"Traceback|\b[A-Z]\w+Error\b|is undefined|has no attribute|invalid input|templating|Unsupported parameters"
@@ -136,5 +136,6 @@ class Site:
             "ansible_connection": "local",
             "ansible_python_interpreter": sys.executable,
             "ansible_remote_tmp": str(self.world.folder / "tmp"),
+            "swarm_backup_password": BACKUP_PASSWORD,
         }
         return {"all": {"vars": variables | self.variables, "children": groups | self.groups}}

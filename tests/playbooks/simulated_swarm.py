@@ -20,6 +20,8 @@ from typing import Any
 
 #: What was done to a host, or to a swarm, so far.
 Json = dict[str, Any]
+#: The swarm_backup_password in the inventory of every simulated world.
+BACKUP_PASSWORD = "simulated-backup-password"
 #: When the root CA of a swarm was made at first. It says which one it is, too.
 FIRST_ROOT_CA = "2026-01-01T00:00:00Z"
 #: The version of the engine that all hosts have, and the one that their package managers would install.

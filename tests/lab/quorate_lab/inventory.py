@@ -15,6 +15,8 @@ from . import profiles
 from .kinds import Kind
 from .state import Files, HostState, LabState
 
+#: The swarm_backup_password in every inventory of a lab.
+BACKUP_PASSWORD = "kept-from-everybody-backups"
 SSH_OPTIONS = (
     "-o",
     "StrictHostKeyChecking=no",
@@ -53,6 +55,7 @@ def render(files: Files, state: LabState, groups: Mapping[str, Sequence[str]] | 
         f"ansible_ssh_common_args='{' '.join(SSH_OPTIONS)}'",
         "ansible_python_interpreter=/usr/bin/python3",
         "ansible_pipelining=true",
+        f"swarm_backup_password={BACKUP_PASSWORD}",
     ]
     return "\n".join(lines) + "\n"
 

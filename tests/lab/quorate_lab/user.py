@@ -82,6 +82,7 @@ class ControllerUser:
             for name in names:
                 required = inventory.required_variables(self._lab.files, self._lab.host(name).kind.profile)
                 lines.append(inventory.host_line(name, required))
+        variables = {"swarm_backup_password": inventory.BACKUP_PASSWORD, **variables}
         lines += ["[all:vars]", *(f"{name}={value}" for name, value in variables.items())]
         self.write("inventory", "\n".join([*lines, ""]))
 

@@ -24,7 +24,7 @@ from typing import Any
 from quorate_lab import Host, Lab
 from quorate_lab.cgroup import processes
 from quorate_lab.errors import LabError
-from quorate_lab.inventory import SSH_OPTIONS
+from quorate_lab.inventory import BACKUP_PASSWORD, SSH_OPTIONS
 from quorate_lab.process import wait_until
 
 from .runner import AnsibleRun
@@ -397,7 +397,8 @@ def write_inventory(path: Path, hosts: Mapping[str, tuple[Lab, str]], groups: Ma
         for alias, (lab, name) in hosts.items()
     }
     children = {group: {"hosts": dict.fromkeys(members)} for group, members in groups.items()}
-    path.write_text(json.dumps({"all": {"hosts": described, "children": children}}))
+    variables = {"swarm_backup_password": BACKUP_PASSWORD}
+    path.write_text(json.dumps({"all": {"hosts": described, "vars": variables, "children": children}}))
     return path
 
 

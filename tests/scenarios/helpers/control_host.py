@@ -34,9 +34,12 @@ def install_ansible(host: Host) -> None:
     """Lab hosts have an older Python, and reach no registry. So they get a copy of one from conda-forge, with Ansible."""
 
     def add_ansible(prefix: Path) -> None:
-        execute([str(prefix / "bin/python"), "-m", "pip", "install", f"ansible-core=={CORE}", "jmespath"], timeout=600)
+        execute(
+            [str(prefix / "bin/python"), "-m", "pip", "install", f"ansible-core=={CORE}", "jmespath", "pyrage"],
+            timeout=600,
+        )
 
-    python = conda.install(host.lab.files.home / f"controller-{CORE}", f"python={PYTHON}", "pip", finish=add_ansible)
+    python = conda.install(host.lab.files.home / f"control-{CORE}", f"python={PYTHON}", "pip", finish=add_ansible)
     shutil.copytree(python, host.disk / "opt/python", symlinks=True, ignore=shutil.ignore_patterns("ansible-*"))
     host.run("useradd -m ops; echo 'ops ALL=NOPASSWD: ALL' > /etc/sudoers.d/ops")
     host.run("/opt/python/bin/python -m venv --without-pip --system-site-packages /home/ops/venv")

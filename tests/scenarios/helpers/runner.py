@@ -25,7 +25,7 @@ from typing import Any, Protocol
 
 from quorate_lab import Lab
 
-from .watch import BACKUP_PASSWORD, SECRET, TEMPORARY, files_with_secret, watched_arguments
+from .watch import SECRET, TEMPORARY, files_with_secret, watched_arguments
 
 COLLECTION = "quorate.swarm"
 #: Environment of a run that prints what it hands over, in the form that AnsibleRun.stats reads.
@@ -147,8 +147,6 @@ class Runner:
             argv += ["-i", "inventory"]
         elif inventory is None:
             inventory = lab.write_inventory(directory / "inventory", groups)
-            (directory / "group_vars").mkdir()
-            _write_private(directory / "group_vars/all.json", {"swarm_backup_password": BACKUP_PASSWORD})
         if inventory:
             argv += ["-i", str(inventory)]
         if extra_vars:

@@ -15,10 +15,12 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from threading import Thread
 
+from quorate_lab import inventory
+
 #: An unlock key, a join token, or a password of a test.
 SECRET = re.compile(r"SWMKEY|SWMTKN|kept-from-everybody")
 #: The swarm_backup_password of the tests. SECRET finds it.
-BACKUP_PASSWORD = "kept-from-everybody-backups"
+BACKUP_PASSWORD = inventory.BACKUP_PASSWORD
 _BYTES = re.compile(SECRET.pattern.encode())
 #: Where programs on a host leave what they need for a moment.
 TEMPORARY = ("root/.ansible", "home/labuser/.ansible", "tmp", "var/tmp")

@@ -31,6 +31,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding im
 
 VERSION = 2
 REVIEW_VERSION = 3
+#: The restic repository with the seals, and with the data that releases before 2.0.0 stored for all hosts.
+SHARED_STORE = "volumes"
 #: Begins the lineage of an optional copy, so that retention knows it without reading a manifest.
 OPTIONAL_LINEAGE = "optional-"
 ANY_NODE = "*"

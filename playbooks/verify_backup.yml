@@ -1,6 +1,6 @@
 ---
 - name: Verify archives of Docker Swarm state (quorate.swarm.verify_backup)
-  hosts: "{{ lookup('quorate.swarm.play_hosts', 'verify_backup', named_by='verify_backup_host') }}"
+  hosts: "{{ lookup('quorate.swarm.play_hosts', 'verify_backup', workers=true, named_by='verify_backup_host') }}"
   strategy: linear
   gather_facts: false
   become: true

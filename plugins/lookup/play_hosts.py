@@ -26,7 +26,7 @@ options:
     type: bool
     default: false
   named_by:
-    description: A variable that names the hosts, instead of the groups.
+    description: A variable that names the hosts, instead of the groups. With O(workers), the groups apply if it is not set.
     type: str
     default: ""
   default:
@@ -75,8 +75,9 @@ class LookupModule(LookupBase):
         try:
             check_extra_vars(settings)
             choice = HostChoice(settings, self._loader)
-            if self.get_option("named_by"):
-                return [choice.named_by(self.get_option("named_by"), self.get_option("default"))]
+            variable = self.get_option("named_by")
+            if variable and (settings.get(variable) or not self.get_option("workers")):
+                return [choice.named_by(variable, self.get_option("default"))]
             return [choice.members(workers=self.get_option("workers"))]
         except AnsibleTemplatePluginError:
             if any(context.CLIARGS.get(option) for option in _INSPECTIONS):

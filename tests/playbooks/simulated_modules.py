@@ -14,7 +14,13 @@ from collections.abc import Callable
 from simulated.backup import swarm_backup, swarm_backup_info
 from simulated.bring_back import swarm_bring_back
 from simulated.call import Call
-from simulated.data import swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services
+from simulated.data import (
+    swarm_data_adopt,
+    swarm_data_backup,
+    swarm_data_restore,
+    swarm_data_services,
+    swarm_data_verify,
+)
 from simulated.engine import swarm_engine
 from simulated.files import swarm_archive_info, swarm_data_extract, swarm_data_files_info
 from simulated.gossip import swarm_gossip
@@ -62,7 +68,7 @@ MODULES: dict[str, Callable[[Call], Json]] = {
             swarm_send_back,
         ),
         *(swarm_data_adopt, swarm_data_backup, swarm_data_restore, swarm_data_services),
-        *(swarm_data_handover, swarm_data_move),
+        *(swarm_data_handover, swarm_data_move, swarm_data_verify),
         *(swarm_archive_info, swarm_data_extract, swarm_data_files_info),
         *(swarm_rebalance, swarm_recover, swarm_restore, swarm_storage_info, swarm_unpark, swarm_unlock),
         *(swarm_repair, swarm_worker_identity, swarm_unlock_key, setup, systemd, cron, wait_for, package),

@@ -74,7 +74,7 @@ def test_further_schedules_are_added_beside_the_default_one(site: Site) -> None:
     assert {unit.stem: re.findall(r"ExecStart=.* quorate\.swarm\.(.*)", unit.read_text()) for unit in units} == {
         "quorate-swarm-backup": ["backup_data"],
         "quorate-swarm-backup-archives": ["backup"],
-        "quorate-swarm-verify-data": ["verify_backup -e verify_backup_host=worker1"],
+        "quorate-swarm-verify-data": ["verify_backup"],
     }
 
 

@@ -36,7 +36,7 @@ ON_EVERY_SWARM: dict[str, dict[str, Any]] = {
     "report": {},
     "rotate_unlock_key": {},
     "unlock": {},
-    "verify_backup": {"verify_backup_host": "b1,m1"},
+    "verify_backup": {},
 }
 #: These accept several swarms, and act on the one that is named or broken.
 ON_ONE_SWARM = ("bring_nodes_back", "move_manager", "rejoin_manager", "remove_node", "repair", "restore")
@@ -64,7 +64,7 @@ REQUIRED = (
 #: The cases in which staging fails, also on its own.
 STAGING_FAILS = ("backup_data-staging_lacks_an_image", "backup-staging_is_refused", "maintain-no_outage_of_staging")
 #: The cases that roles/swarm/README.md excludes from joint runs.
-NEED_A_LIMIT = ("drain_managers-moving", "rebalance-moving", "verify_backup-data")
+NEED_A_LIMIT = ("drain_managers-moving", "rebalance-moving")
 SAMPLE = ("backup", "rotate_unlock_key")
 
 

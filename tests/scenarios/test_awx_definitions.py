@@ -120,7 +120,7 @@ def test_workflow(declared: tuple[str, Controller]) -> None:
 
 def test_the_verification_of_data_asks_for_data(declared):
     variables = json.loads(declared[1].named("job_templates")["Swarm verify data"]["extra_vars"])
-    assert variables == {"verify_backup_data": True, "verify_backup_host": "worker1.example.com"}
+    assert variables == {"verify_backup_data": True}
 
 
 def test_the_notification_names_a_swarm_without_a_recovery_point(playbook):

@@ -31,7 +31,6 @@ ORDERS = "/var/lib/docker/volumes/shop/_data/orders"
 SETTINGS = {
     "swarm_report_host": "w1",
     "swarm_report_directory": "/srv",
-    "swarm_verify_data_host": "w1",
     "swarm_key_export_host": "w1",
 }
 #: Each has a survey question or a default in the example, which must not override it.

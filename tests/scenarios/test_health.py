@@ -208,7 +208,7 @@ def test_metrics_of_all_runs_are_what_prometheus_reads(scene: Scene, playbook: R
     directory.mkdir()
     wait_until_healthy(scene["m1"])
     playbook(scene.lab, "backup", {"swarm_copies": str(collected), "swarm_metrics_directory": str(directory)})
-    verify = {"verify_backup_host": "w1", "swarm_archive_on": "localhost", "verify_backup_level": "boot"}
+    verify = {"verify_backup_host": "m1", "swarm_archive_on": "localhost", "verify_backup_level": "boot"}
     where = {"swarm_backup_directory": str(collected), "swarm_metrics_directory": str(directory)}
     playbook(scene.lab, "verify_backup", {**verify, **where})
     health = {"health_fail_on": "warning", "health_backup_hours": 1, "health_archives_on": "localhost"}

@@ -101,7 +101,7 @@ def test_a_heartbeat_in_a_vault_needs_the_password_and_then_arrives(host: Host) 
         ({"schedule_user": "root"}, "install the collection for this user"),
         ({"swarm_copies": "/home/ops/copies"}, "does not get the value of swarm_copies"),
         ({"schedule_playbook": "quorate.swarm.backup_data"}, "swarm_data_repository: it is not set"),
-        ({"schedule_playbook": "quorate.swarm.verify_backup"}, "verify_backup_host is not set"),
+        ({"schedule_playbook": "quorate.swarm.copy_archive"}, "copy_archive_host is not set"),
         ({"schedule_method": "cron", "schedule_program": "ansible-playbook"}, "failed to execute"),
     ],
 )

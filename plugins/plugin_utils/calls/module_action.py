@@ -16,7 +16,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.vars import merge_hash
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, WrongKey, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_sources import with_archive_sources
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansib
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.garbage_collection import pause_garbage_collection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import listed_workers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import (
     module_options,
     with_variable_names,
@@ -127,6 +128,23 @@ class ModuleAction(ActionBase):
         return with_variable_names(message, role, paths) if role else message
 
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
+        """Run the module. A host of the workers' group gets only the keys and tokens that a user's own task names."""
+        host = self._task.delegate_to or task_vars.get("inventory_hostname")
+        is_ours = bool(ansible_internals.collection_role(self._task))
+        has_keys = options.get("unlock_keys") and (
+            is_ours or not self._task.args.keys() & {"unlock_key", "unlock_keys"}
+        )
+        has_token = is_ours and options.get("join_token") and options.get("state") == "manager"
+        if not (has_keys or has_token) or not listed_workers.is_distrusted(Settings.of(self, task_vars), host):
+            return self._send(options, task_vars)
+        if has_token:
+            raise Refused(f"join {host} as a manager", "it is in the workers' group", listed_workers.REMEDY)
+        result = self._send({**options, "unlock_keys": []}, task_vars)
+        if result.get("error") == WrongKey.kind:
+            result["msg"] += f" {host} was given no key, because it is in the workers' group. {listed_workers.REMEDY}."
+        return result
+
+    def _send(self, options: Json, task_vars: t.Any) -> Json:
         wrap_async = self._task.async_val and not self._connection.has_native_async
         with pause_garbage_collection(), contextlib.ExitStack() as guards:
             if options.get("unlock_keys") or options.get("return_key"):

@@ -67,7 +67,7 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: st
         *data_backups.check_repository(data),
         *data_backups.check_copies(backups),
         *data_backups.check_kept_copies(backups),
-        *data_backups.check_verifications(data, accepted, health.host or ""),
+        *data_backups.check_verifications(data, accepted),
         *data_backups.check_backups(data, accepted, options.data_hours, play.now),
         *data_backups.check_selection(data, accepted),
     ]

@@ -51,6 +51,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.maintain import MaintainOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import shared_volumes, workloads_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.listed_workers import is_listed_worker
 
 #: The nodes that need maintenance, by turn.
 DueNodes = dict[str, list[Node]]
@@ -125,7 +126,22 @@ class SwarmScheduler:
         play = self._play
         swarm = self._swarm
         unhealthy = checks.health_problem(swarm, has_escrow=play.has_escrow, allow_outage=self._options.allow_outage)
-        return unhealthy or checks.upgrade_problem(swarm, self._upgrades.values(), play.shared.swarm_accepted_findings)
+        return (
+            unhealthy
+            or self._keyless_problem()
+            or checks.upgrade_problem(swarm, self._upgrades.values(), play.shared.swarm_accepted_findings)
+        )
+
+    def _keyless_problem(self) -> str:
+        """Why a manager would stay locked after its restart."""
+        site = self._play.shared
+        for node in self._swarm.nodes if self._swarm.autolock else ():
+            host = self._hosts.get(node.id, "")
+            if node.manager and is_listed_worker(
+                self._play.groups, site.swarm_managers_group, site.swarm_workers_group, host
+            ):
+                return f"the manager {host} is in the workers' group, and so gets no unlock key. Move it to the managers' group"
+        return ""
 
     def _skip_swarm(self, problem: str) -> None:
         self._plan.left_out.append(f"swarm {self._swarm.cluster_id} is skipped: {problem}")

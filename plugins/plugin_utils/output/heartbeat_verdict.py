@@ -33,7 +33,7 @@ class Registered(t.NamedTuple):
 OPERATIONS = {
     "backup": Registered("__backup_info", "__backup_plan", "backup_result"),
     "backup_data": Registered("__backup_data_info", "__backup_data_plan", "__backup_data_report"),
-    "verify_backup": Registered("__verify_backup_listed", "__verify_backup_plan", "verify_backup_result"),
+    "verify_backup": Registered("__verify_backup_info", "__verify_backup_plan", "verify_backup_result"),
 }
 
 
@@ -75,7 +75,7 @@ def good_hosts(operation: str, hosts: t.Mapping[str, Variables]) -> set[str]:
 
 
 def is_served(operation: str, hosts: t.Mapping[str, Variables], monitored: t.Iterable[str]) -> bool:
-    """Whether a run without a failure has worked for one of the monitored hosts. A verification works on each host."""
+    """Whether a run without a failure has worked for one of the monitored hosts."""
     for known in hosts.values():
         if known.get(STATE) and (report := _current_report(OPERATIONS[operation], known)):
             return not set(report.get("good_hosts", hosts)).isdisjoint(monitored)

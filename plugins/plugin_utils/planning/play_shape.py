@@ -15,6 +15,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.listed_workers import is_distrusted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import ENTRY, Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
 
@@ -51,6 +52,9 @@ def check_keywords(settings: Settings, *, run_once: bool, delegate: str | None) 
     """Raise Refused if the role's tasks have inherited a keyword that would give one host's results to another."""
     role = settings.roles[0]
     attempted = f"run the role {role}"
+    if role == "verify_backup" and delegate and is_distrusted(settings, delegate):
+        cause = f"with 'delegate_to', the worker {delegate} would get the archive and the unlock key"
+        raise Refused(attempted, cause, "Remove 'delegate_to', and name the swarm's hosts in 'hosts'")
     is_alone = len(settings.variables["ansible_play_batch"]) == 1
     if role in _SINGLE_HOST_ROLES and (run_once or is_alone or role not in _READING_OWN_ARCHIVES):
         return

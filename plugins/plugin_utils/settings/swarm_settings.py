@@ -209,6 +209,17 @@ class PlaySettings:
                 continue
         return ""
 
+    def agree(self, names: t.Iterable[str], hosts: t.Sequence[str]) -> bool:
+        """Whether some hosts have the same value, or none, of each of these variables."""
+        try:
+            return all(
+                self._distinct_values(name, [host]) == self._distinct_values(name, hosts)
+                for name in names
+                for host in hosts
+            )
+        except Refused:  # a failed read proves nothing
+            return False
+
     def is_set(self, chosen: SwarmSettings, name: str) -> bool:
         """Whether any of the hosts sets a variable that the phase has not read. One in a closed vault is set."""
         try:

@@ -3,11 +3,12 @@ argument_specs:
   main:
     short_description: Test that a backup can be restored
     description:
-      - With C(swarm_data_repository), it verifies a recovery point of each swarm with its data, on the play's host, and
-        records the results in the repository.
+      - With C(swarm_data_repository), it verifies a recovery point of each swarm with its data, and records the
+        results in the repository. Each node verifies its own data, and only a manager or a host outside the swarm gets
+        an archive.
       - Otherwise it verifies C(swarm_archive), or else the archives in C(swarm_archive_restic) or
         C(swarm_backup_directory). If an archive is bad, the play fails after the others have been verified.
-      - Changes nothing else. The host may be a manager of a running swarm; its engine is not affected.
+      - Changes nothing else. Running services are not affected.
     options:
       verify_backup_newest:
         description: Number of each swarm's newest archives to verify, or V(0) for all.

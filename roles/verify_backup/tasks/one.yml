@@ -30,13 +30,14 @@
         level: "{{ lookup('quorate.swarm.setting', 'verify_backup_level') }}"
         at: "{{ lookup('quorate.swarm.setting', 'verify_backup_at') or omit }}"
         escrow_cluster_id: "{{ __verify_backup_keys.escrow_cluster_id }}"
-      register: __verify_backup_info
+      register: __verify_backup_checked
 
     - name: Record the result
       ansible.builtin.set_fact:
         __verify_backup_found:
           results: >-
-            {{ __verify_backup_found.results + [{'item': __swarm_fetched, 'archives': __verify_backup_info.archives}] }}
+            {{ __verify_backup_found.results
+               + [{'item': __swarm_fetched, 'archives': __verify_backup_checked.archives}] }}
   rescue:
     - name: Record the failure
       ansible.builtin.set_fact:

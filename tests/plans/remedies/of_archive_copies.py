@@ -117,3 +117,14 @@ def the_archive_is_damaged(user, words):
         assert not user.paste(user.run("verify_backup").after(words)).failed
         again = user.run("verify_backup")
     assert "1 of 2 archives good" in again.output and words not in again.output
+
+
+@remedy("plugin_utils/data/verification/teams.py", "Include a manager")
+def no_manager_answers_a_verification(user, words):
+    user.world.add_swarm(RED, ["m1"], ["w1"])
+    Site.add_archive(user, "m1")
+    user.world.hosts["m1"]["unreachable"] = "no route"
+    with listed_archives():
+        assert words in user.run("verify_backup").output
+        user.world.hosts["m1"]["unreachable"] = ""
+        assert not user.run("verify_backup").failed

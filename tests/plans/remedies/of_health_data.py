@@ -191,7 +191,7 @@ def a_new_copy_passes_its_verification(user):
         return encode(DataVerifyResult(not trial.problem, trials, []))
 
     MODULES["swarm_data_verify"] = lambda call: verify(call, TrialResult("failed", "it is corrupt", is_rejected=True))
-    user.run("verify_backup", verify_backup_host="m1", verify_backup_data=True)
+    user.run("verify_backup", verify_backup_data=True)
     text = yield
     MODULES["swarm_data_verify"] = lambda call: verify(call, TrialResult("checked"))
     back_up(user, minutes_ago=1)

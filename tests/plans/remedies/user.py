@@ -21,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 _OPTIONS = r"""(?:(?<![^\s(])-e (?:'[^']*'|[^\s)]*[^\s.,;:)]) ?)+"""
 _COMMAND = re.compile(rf"ansible-playbook quorate\.swarm\.(\w+) ?({_OPTIONS})?")
 #: Variables of playbooks, which choose the hosts of the play.
-_HOST_CHOICES = ("copy_archive_host", "verify_backup_host")
+_HOST_CHOICES = ("copy_archive_host",)
 _CONFIRMATION = re.compile(rf"To carry out the plan, repeat your command with: ({_OPTIONS})")
 
 

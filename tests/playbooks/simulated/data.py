@@ -32,6 +32,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore
     RestoredData,
     StagedData,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import confined
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import (
     RESTORING,
@@ -283,3 +284,11 @@ def swarm_data_adopt(call: Call) -> Json:
     for old, new in renamed.items():
         data[new] = data.pop(old)
     return encode(AdoptResult(bool(renamed), renamed))
+
+
+def swarm_data_verify(call: Call) -> Json:
+    """Every simulated copy is sound."""
+    results = [
+        "untested" if call.check else "checked" if trial["check"] else "restored" for trial in call.options["trials"]
+    ]
+    return encode(DataVerifyResult(True, [TrialResult(result) for result in results], []))

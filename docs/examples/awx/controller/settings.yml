@@ -7,7 +7,6 @@ swarm_project_url: https://git.example.com/infrastructure/swarm-awx.git
 swarm_report_host: web1
 swarm_report_directory: /var/www/html
 swarm_schedule_data_jobs: false # true once the job Swarm backup data has succeeded
-swarm_verify_data_host: worker1.example.com # needs Docker, restic and room for the data
 swarm_key_export_host: safe1 # keeps the unlock keys in case AWX is lost
 swarm_key_export_path: /root/swarm-escrow.vault
 
@@ -50,7 +49,6 @@ swarm_job_templates:
     credentials: *escrow
     extra_vars:
       verify_backup_data: true
-      verify_backup_host: "{{ swarm_verify_data_host }}"
   - name: Swarm list backups
     playbook: list_backups.yml
     credentials: *escrow

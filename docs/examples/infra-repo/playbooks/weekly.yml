@@ -1,6 +1,6 @@
 ---
 - name: Restore the newest data into scratch volumes, as a test
-  hosts: docker_managers[0]
+  hosts: docker
   gather_facts: false
   tasks:
     - name: Verify the data

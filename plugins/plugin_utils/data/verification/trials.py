@@ -94,7 +94,8 @@ class Trials:
     """The trials that cover the selected copies of a point, or all of them without selectors.
 
     Attributes:
-        steps: Has a step for each trial without a refusal, in the same order.
+        steps: Has a step for each trial without a refusal, in the same order. It names only the snapshots and
+            images that these need, because the host can read all that it names.
     """
 
     def __init__(self, play: Play, point: Point, selectors: t.Sequence[Selector]) -> None:
@@ -109,7 +110,7 @@ class Trials:
         self._paths = {node_id: PathIndex(copies) for node_id, copies in by_node.items()}
         self._positions: dict[tuple[str, str], int] = {}
         self.trials: list[RestoreTrial] = []
-        self.steps = VerifySteps([], [image_step(point, image) for image in point.images], [])
+        self.steps = VerifySteps([], [], [])
 
         wanted = []
         for copy in point.copies:
@@ -123,6 +124,8 @@ class Trials:
                 unchecked[copy.snapshot].append(copy)
         for copies in unchecked.values():
             self._add(RestoreTrial(copies), copies, TrialStep([]))
+        needed = {step.image for step in self.steps.trials} | {step.image for step in self.steps.snapshots}
+        self.steps.images = [image_step(point, image) for image in point.images if image.id in needed]
 
     def _add_checks(self, wanted: t.AbstractSet[CopyKey]) -> None:
         mounted = collections.defaultdict(list)

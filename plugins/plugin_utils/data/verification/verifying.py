@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verificat
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import choice_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoints
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.teams import Team
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.trials import (
     RestoreTrial,
     Trials,
@@ -33,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines impor
     with_brief,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.verify_backup import VerifyBackupOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 #: Where several trials or hosts have a result for one copy, the first of these counts.
@@ -85,15 +87,27 @@ class CopyVerdict:
 
 
 class PointVerification:
-    """The recovery points that one run verifies."""
+    """The recovery points that one team verifies."""
 
-    def __init__(self, play: Play, chosen: ChosenPoints) -> None:
+    def __init__(self, play: Play, chosen: ChosenPoints, team: Team) -> None:
         self._play = play
         self._chosen = chosen
         self._selectors = Selector.parse(play.options_for(VerifyBackupOptions).data_select, "verify_backup_data_select")
         self._points = {choice.point.cluster_id: choice.point for choice in chosen.chosen}
         self._points.update((f"{point.cluster_id}/{point.id}", point) for point in chosen.passed_over)
-        self._trials = {key: Trials(play, point, self._selectors) for key, point in self._points.items()}
+        self._trials: dict[tuple[str, str], Trials] = {}  # by the key of the point, and the verifying host
+        for key, point in self._points.items():
+            for host, node_ids in team.shares(point).items():
+                share = dataclasses.replace(point, copies=[copy for copy in point.copies if copy.node_id in node_ids])
+                self._trials[key, host] = Trials(play, share, self._selectors)
+
+    @property
+    def points(self) -> list[Point]:
+        return list(self._points.values())
+
+    @property
+    def cluster_ids(self) -> list[str]:
+        return [chosen.point.cluster_id for chosen in self._chosen.chosen]
 
     @property
     def archives(self) -> dict[str, str]:
@@ -135,7 +149,8 @@ class PointVerification:
         return lines
 
     def _tried(self, key: str) -> list[Copy]:
-        tried = {key_of(copy) for trial in self._trials[key].trials for copy in trial.copies}
+        trials = [trial for (point, dummy), own in self._trials.items() if point == key for trial in own.trials]
+        tried = {key_of(copy) for trial in trials for copy in trial.copies}
         return [copy for copy in self._points[key].copies if key_of(copy) in tried]
 
     def archive_entries(self, path: str, level: str, *, is_good: bool) -> list[tuple[str, Verified]]:
@@ -156,24 +171,26 @@ class PointVerification:
             found += dataclasses.replace(point, copies=self._tried(key)).caveats
         return found
 
-    def steps(self) -> dict[str, VerifySteps]:
-        """The options of swarm_data_verify, by cluster ID. Copies that a restore passes over are under CLUSTER/POINT."""
-        return {cluster_id: own.steps for cluster_id, own in self._trials.items() if own.steps.trials}
+    def steps(self, host: str) -> dict[str, VerifySteps]:
+        """A host's options of swarm_data_verify, by cluster ID. Copies that a restore passes over are under CLUSTER/POINT."""
+        return {
+            key: own.steps for (key, verifier), own in self._trials.items() if verifier == host and own.steps.trials
+        }
 
     def verdicts(self) -> list[CopyVerdict]:
         """A verdict for each copy and verifying host. A host that gave no result has verified nothing."""
         found: list[CopyVerdict] = []
-        for host, outcome in self._play.outcomes("tried", DataVerifyResult).items():
-            items = {item.loop_item(str): item for item in outcome.items}
-            for cluster_id, own in self._trials.items():
-                item = items.get(cluster_id)
-                tried = [trial for trial in own.trials if not trial.refusal]
-                if item and item.value:
-                    results = item.value.trials
-                else:
-                    results = [TrialResult("untested", (item or outcome).cause or "it was not tried")] * len(tried)
-                refused = [(trial, TrialResult("untested", trial.refusal)) for trial in own.trials if trial.refusal]
-                found += _verdicts(host, self._points[cluster_id], [*zip(tried, results, strict=False), *refused])
+        outcomes = self._play.outcomes("tried", DataVerifyResult)
+        for (key, host), own in self._trials.items():
+            outcome = outcomes.get(host, Outcome(DataVerifyResult, {}))
+            item = next((item for item in outcome.items if item.loop_item(str) == key), None)
+            tried = [trial for trial in own.trials if not trial.refusal]
+            if item and item.value:
+                results = item.value.trials
+            else:
+                results = [TrialResult("untested", (item or outcome).cause or "it was not tried")] * len(tried)
+            refused = [(trial, TrialResult("untested", trial.refusal)) for trial in own.trials if trial.refusal]
+            found += _verdicts(host, self._points[key], [*zip(tried, results, strict=False), *refused])
         # A good copy that is mounted beside a suspect one is tried twice. Its first result counts.
         unique: dict[CopyVerdict, CopyVerdict] = {}
         for verdict in found:

@@ -77,14 +77,14 @@ def _is_new(volume: VolumeHealth, hours: float, now: float) -> bool:
     return bool(volume.since) and (not hours or now - moment(volume.since) <= hours * 3600)
 
 
-def check_verifications(data: DataHealth, accepted: AcceptedFindings, manager: str) -> Findings:
+def check_verifications(data: DataHealth, accepted: AcceptedFindings) -> Findings:
     for volume in _unaccepted("data_verification_failed", data.volumes, accepted):
         last = volume.verification
         if last and last.result == "failed" and not volume.skipped:
             what = f"its copy in recovery point {last.point} failed the verification of {last.time}"
             remedy = (
                 "Check the live data, back it up, and run: ansible-playbook quorate.swarm.verify_backup "
-                f"{as_options({'verify_backup_host': manager})} -e verify_backup_data=true"
+                "-e verify_backup_data=true"
             )
             yield Finding("data_verification_failed", "error", what, str(volume), remedy=remedy)
 

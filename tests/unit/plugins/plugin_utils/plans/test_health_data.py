@@ -124,12 +124,6 @@ def test_a_copy_follows_its_host_name_across_a_restore():
     assert findings(judged(former, verified=history[:1])) == [("data_verification_failed", "error")]
 
 
-def test_the_command_that_verifies_again_names_a_host_of_the_inventory():
-    former = point(copy("data", use(), node="former"), hostnames={"former": "m1"})
-    (finding,) = judged(former, verified=[verification("failed", "former")]).swarms[0].findings
-    assert "-e verify_backup_host=m1 " in finding.remedy
-
-
 @pytest.mark.parametrize(("node", "hostname"), [("former", "w9"), ("id-m2", "m1")])
 def test_the_copy_of_another_node_does_not_count(node, hostname):
     other = point(copy("data", use(), node=node), hostnames={node: hostname})

@@ -30,6 +30,7 @@ def asked(name: str, answers: dict[str, Any], **options: Any) -> Play:
     """A play on the hosts m1 and m2, of which some have registered this."""
     defaults = {
         "swarm_archive": "",
+        "verify_backup_host": "m1,m2",
         "newest": 0,
         "swarm_archive_on": "",
         "level": "raft",

@@ -32,7 +32,7 @@ def asked(chosen, task_results=None, problems=(), **options):
 
 
 def trials(chosen, **options):
-    steps = verify_backup.plan(asked(chosen, **options)).data["blue"]
+    steps = verify_backup.plan(asked(chosen, **options)).data["m1"]["blue"]
     return [
         (
             each.check,
@@ -80,7 +80,7 @@ def test_a_dump_is_restored_whole_and_a_saved_image_goes_by_its_id():
         images=[SavedImage("sha256:db", "two", 5, ["db:1"], ["db"], ["id-m1"])],
     )
     assert trials(chosen) == [("check-web", {"/data": "wal"}, ["data", "wal"]), ("", {}, ["data", "wal"])]
-    steps = verify_backup.plan(asked(chosen)).data["blue"]
+    steps = verify_backup.plan(asked(chosen)).data["m1"]["blue"]
     assert (steps.snapshots[0].image, steps.trials[0].image) == ("sha256:db", "web:1")
 
 
@@ -120,7 +120,7 @@ def test_the_verdict_counts_no_copy_with_a_problem_as_good():
 
 
 def test_the_verdict_says_in_words_that_nothing_was_tested():
-    result = verify_backup.report(asked(SHOP, {"found": {}, "tried": {}}))
+    result = verify_backup.report(asked(point(), {"found": {}, "tried": {}}))
     assert result.verdict == ["Nothing was verified.", "  No archive was tested", "  No data was tested"]
 
 
@@ -161,7 +161,7 @@ def with_service(chosen, name, **fields):
 
 
 def mounts_of(chosen):
-    steps = verify_backup.plan(asked(chosen)).data["blue"]
+    steps = verify_backup.plan(asked(chosen)).data["m1"]["blue"]
     restored = {data.source for index in steps.trials[0].snapshots for data in steps.snapshots[index].data}
     assert restored == {each.source for each in steps.trials[0].mounts}
     return {each.target: (each.source, each.subpath) for each in steps.trials[0].mounts}
@@ -175,7 +175,7 @@ def test_a_check_gets_the_subpaths_and_the_variables_of_its_service():
     uses = [dataclasses.replace(use(target=f"/{name}"), subpath=name) for name in ("db", "wal")]
     chosen = with_service(point(copy("data", *uses)), "db", environment={"PGDATA": "/db/pgdata"})
     assert mounts_of(chosen) == {"/db": ("data", "db"), "/wal": ("data", "wal")}
-    assert verify_backup.plan(asked(chosen)).data["blue"].trials[0].environment == {"PGDATA": "/db/pgdata"}
+    assert verify_backup.plan(asked(chosen)).data["m1"]["blue"].trials[0].environment == {"PGDATA": "/db/pgdata"}
 
 
 def test_a_check_sees_the_inner_one_of_nested_copies():
@@ -208,7 +208,7 @@ def test_a_dump_of_the_old_postgresql_example_is_tried_at_its_mount():
     commands = example("postgresql")
     chosen = point(copy("data", use(target="/pg"), method="dump"))
     chosen = with_service(chosen, "db", restore=commands["restore"], check=commands["check"])
-    steps = verify_backup.plan(asked(chosen)).data["blue"]
+    steps = verify_backup.plan(asked(chosen)).data["m1"]["blue"]
     assert steps.snapshots[0].environment == steps.trials[0].environment == {"PGDATA": "/pg"}
 
 

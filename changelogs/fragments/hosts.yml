@@ -1,0 +1,10 @@
+---
+breaking_changes:
+  - verify_backup - ``verify_backup_host`` refuses a worker. Remove it from your schedules and jobs, so that each node
+    verifies its own data. A worker that has verified a backup has seen the archive and the unlock key; run
+    ``renew_trust``, and change the secrets.
+  - A host that is only in the workers' group gets no unlock key from the inventory or the escrow, no archive and no
+    manager token. If you have promoted one by hand, move it to the managers' group.
+security_fixes:
+  - verify_backup - each node verifies its own data, and only a manager gets the archive and the unlock key. One run
+    covers several swarms with different repositories.

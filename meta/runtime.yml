@@ -54,8 +54,6 @@ plugin_routing:
       action_plugin: quorate.swarm.swarm_info
     swarm_backup:
       action_plugin: quorate.swarm.swarm_info
-    swarm_backup_info:
-      action_plugin: quorate.swarm.swarm_info
     swarm_bring_back:
       action_plugin: quorate.swarm.swarm_info
     swarm_ca:

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import os
-import subprocess
 import typing as t
 from pathlib import Path
 
@@ -17,22 +17,44 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import saved_lines
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import shares_password
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import encryption
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
     allows_become,
     entry_at,
+    is_encrypted,
     local_path,
     place_options,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.reencryption import reencrypt
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import move_repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.transit import (
+    checksum_of,
+    decrypt_archive,
+    encrypt_archive,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import (
+    HostDirectory,
+    runs_on_controller,
+    upload,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import (
+    keep_remote_tmp,
+    remove_remote_tmp,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.garbage_collection import pause_garbage_collection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
     create_temporary_directory,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import (
+    backup_password,
+    former_passwords,
+    missing_password,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import volatile_refusal
@@ -40,77 +62,109 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 
 
 class ActionModule(ActionBase):
-    """Sends the archive to the destination host, and runs the module there."""
+    """Encrypts or decrypts the archive, sends it to the host, and runs the module there."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         disable_become_on_controller(self, task_vars)
         settings = Settings.of(self, task_vars)
         options = module_options("archive_copy", self._task.args, settings)
-        archive = options.pop("archive")
+        options["remote_src"] = boolean(options.get("remote_src", False))
+        try:
+            if "place" in options or names_place(options):
+                answer = run_guarded(self._task, settings, functools.partial(self._store, options, settings, task_vars))
+            else:
+                answer = self._deliver(options, settings, task_vars)
+        except SwarmError as error:
+            answer = failure(error)
+        return {**result, **answer}
+
+    def _deliver(self, options: Json, settings: Settings, task_vars: t.Any) -> Json:
+        """Put the archive into a temporary directory of the host, decrypted."""
+        archive = options["archive"]
         identity = options.pop("age_identity", "")
-        is_there = boolean(options.pop("remote_src", False))
-        here = self._task.delegate_to or task_vars["inventory_hostname"]
-        if "place" in options:
-            try:
-                copy = entry_at(settings.get("swarm_copies"), options.pop("place"))
-            except SwarmError as error:
-                return {**result, **failure(error)}
-            options.update(place_options(copy))
-            if not allows_become(copy):  # the task keyword alone would lose against ansible_become
-                self._connection.set_become_plugin(None)
-        kept = names_place(options)
-        is_controller = here == "localhost" or self._connection.transport.rpartition(".")[2] == "local"
-        if is_controller and (refusal := volatile_refusal(settings, local_path(options))):
-            return {**result, **failure(refusal)}
-        if facts := options.pop("sheet_facts", None):
-            options["sheet"] = {"text": recovery_sheet(facts, settings)}
-        if archive.endswith(ENCRYPTED) and not kept:
-            try:
-                archive = decrypt_archive(archive, identity)
-            except CopyFailed as error:
-                return {**result, **failure(error)}
-        if not is_there and here != "localhost":
-            place = os.path.join(self._make_tmp_path(), os.path.basename(archive))
-            archive = self._transfer_file(os.path.expanduser(archive), place)
-        if kept or not is_there:
-            execute = functools.partial(
-                self._execute_module, module_args={**options, "archive": archive}, task_vars=task_vars
-            )
-            with pause_garbage_collection():
-                answer: Json = run_guarded(self._task, settings, execute) if kept else execute()
-            answer.pop("invocation", None)  # it has the passwords
-            result.update(answer)
-        if kept or result.get("failed"):
-            return result
+        if archive.endswith(ENCRYPTED):
+            archive = str(decrypt_archive(Path(archive).expanduser(), identity, settings))
+        answer = {}
+        if not options["remote_src"]:
+            archive = upload(self, task_vars, archive)
+            answer = self._execute({**options, "archive": archive}, task_vars)
+        if answer.get("failed"):
+            return answer
         keep_remote_tmp(self)
         folder = os.path.dirname(archive)
         is_temporary = "ansible-tmp-" in os.path.basename(folder)
-        return {**result, **encode(ArchiveCopyResult(path=archive, folder=folder if is_temporary else ""))}
+        return {**answer, **encode(ArchiveCopyResult(path=archive, folder=folder if is_temporary else ""))}
 
+    def _store(self, options: Json, settings: Settings, task_vars: t.Any) -> Json:
+        """Store the archive in its destination."""
+        is_controller = runs_on_controller(self, task_vars)
+        entry = self._entry(options, settings)
+        stays_on_host = options["remote_src"] and not is_controller and not entry
+        options = {**options, **(place_options(entry) if entry else {})}
+        options.pop("age_identity", None)
+        if is_controller and (refusal := volatile_refusal(settings, local_path(options))):
+            raise refusal
+        if facts := options.pop("sheet_facts", None):
+            options["sheet"] = {"text": recovery_sheet(facts, settings)}
+        if not options.get("directory"):
+            is_moved = False
+            if shares_password(entry):
+                options["password"], is_moved = move_repository(entry, settings, is_controller, self._task.check_mode)
+            answer = self._send(options, task_vars)
+            return {**answer, "changed": True} if is_moved else answer
+        directory = HostDirectory(self, task_vars, options["directory"])
+        new = ""
+        if is_encrypted(options) and not options["archive"].endswith(ENCRYPTED) and not stays_on_host:
+            options = {**options, **self._encrypt(options, directory, settings)}
+            new = os.path.basename(options["archive"])
+        answer = self._send(options, task_vars)
+        if (
+            answer.get("failed")
+            or self._task.check_mode
+            or not (former_passwords(settings) and backup_password(settings))
+        ):
+            return answer
+        remove_remote_tmp(self)
+        done = reencrypt(directory, answer.get("password_groups", ()), encryption.known_passwords(settings), new=new)
+        changed = answer["changed"] or bool(done.moved)
+        return {**answer, "changed": changed, "reencrypted": done.moved, "not_reencrypted": done.left}
 
-def decrypt_archive(archive: str, identity: str) -> str:
-    """Decrypt an archive on the controller. The identity stays there: it opens all archives, and the host needs only this one."""
-    attempted = f"decrypt {os.path.basename(archive)}"
-    if not identity:
-        remedy = "Set swarm_archive_age_identity to the identity file that decrypts the archive"
-        raise CopyFailed(attempted, "no age identity is set", remedy)
-    plain = os.path.join(create_temporary_directory(), os.path.basename(archive)[: -len(ENCRYPTED)])
-    damaged = CopyFailed(attempted, f"{identity} is damaged, or no identity of age", "Use another copy of that file")
-    try:
-        keys = saved_lines(Path(identity).expanduser().read_bytes())
-    except OSError as error:
-        remedy = "Correct swarm_archive_age_identity"
-        raise CopyFailed(attempted, f"{identity} cannot be read: {error.strerror}", remedy) from None
-    except UnicodeDecodeError:
-        raise damaged from None
-    command = ["age", "--decrypt", "--identity", "-", "--output", plain, os.path.expanduser(archive)]
-    try:
-        done = subprocess.run(command, input=keys, capture_output=True, text=True, check=False)
-    except OSError as error:
-        raise CopyFailed(attempted, f"age: {error.strerror}", "Install age on the controller") from error
-    if done.returncode and 'reading "-"' in done.stderr:  # the rest of that message may quote the key
-        raise damaged
-    if done.returncode:
-        raise CopyFailed(attempted, done.stderr.strip(), "Use the identity for which the archive was encrypted")
-    return plain
+    def _entry(self, options: Json, settings: Settings) -> Json:
+        """Return the entry of swarm_copies that the task names; empty if it names none."""
+        if "place" not in options:
+            return {}
+        entry = entry_at(settings.get("swarm_copies"), options["place"])
+        if not allows_become(entry):  # the task keyword alone would lose against ansible_become
+            self._connection.set_become_plugin(None)
+        return entry
+
+    def _encrypt(self, options: Json, directory: HostDirectory, settings: Settings) -> Json:
+        """Return the options that store the archive encrypted. Each encryption differs, so a good copy is reused."""
+        archive = Path(options["archive"]).expanduser()
+        name = f"{archive.name}{ENCRYPTED}"
+        password = backup_password(settings)
+        if not password:
+            raise missing_password(f"copy {archive.name}")
+        encryption.require_pyrage(f"copy {archive.name}")
+        if self._task.check_mode:
+            return {"archive": f"{archive}{ENCRYPTED}", "checksum": "", "remote_src": True}
+        encrypted = encrypt_archive(archive, options.get("checksum") or "", settings)
+        if name in directory.names_with_password(name):
+            folder = Path(create_temporary_directory())
+            with contextlib.suppress(SwarmError):  # then it is replaced
+                stored = directory.fetch(name, folder)
+                encryption.decrypt(stored, folder / archive.name, [password])
+                if checksum_of(folder / archive.name) == checksum_of(archive):
+                    encrypted = stored
+        return {"archive": str(encrypted), "checksum": checksum_of(encrypted), "remote_src": False}
+
+    def _send(self, options: Json, task_vars: t.Any) -> Json:
+        archive = options["archive"] if options["remote_src"] else upload(self, task_vars, options["archive"])
+        return self._execute({**options, "archive": archive}, task_vars)
+
+    def _execute(self, options: Json, task_vars: t.Any) -> Json:
+        with pause_garbage_collection():
+            answer: Json = self._execute_module(module_args=options, task_vars=task_vars)
+        answer.pop("invocation", None)  # it has the passwords
+        return answer

@@ -19,7 +19,6 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest, is_path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.shell_output import strip_shell_output
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import parse_directory
@@ -30,7 +29,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
     allows_become,
     entry_at,
-    source_options,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import reading_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import (
+    download,
+    host_of_task,
+    runs_on_controller,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
@@ -51,7 +55,7 @@ class ActionModule(ActionBase):
         result: Json = super().run(tmp, task_vars)
         disable_become_on_controller(self, task_vars)
         options = dict(self._task.args)
-        here = self._task.delegate_to or task_vars["inventory_hostname"]
+        here = host_of_task(self, task_vars)
         to = options.pop("to", "")
         archive = unquoted(options.get("archive"))
         # The archive of a recovery point was chosen and verified when it was written to the controller.
@@ -70,7 +74,7 @@ class ActionModule(ActionBase):
             return {**result, **encode(predicted)}
         try:
             options = self._with_place(options, archive, task_vars)
-            if here == "localhost" or self._connection.transport.rpartition(".")[2] == "local":
+            if runs_on_controller(self, task_vars):
                 options = _with_controller_paths(options, archive)
         except SwarmError as error:
             return {**result, **failure(error)}
@@ -93,35 +97,26 @@ class ActionModule(ActionBase):
             keep_remote_tmp(self)
         elif here != "localhost" and not stays_on_host:
             try:
-                path = self._fetch(path, found.checksum)
+                # The folder is named by the checksum, so that one transfer serves all copies.
+                path = str(download(self, path, found.checksum, Path(create_temporary_directory(found.checksum))))
             except CopyFailed as error:
                 return {**result, **failure(error)}
         return {**result, **answer, **encode(dataclasses.replace(found, path=path, remote_src=stays_on_host))}
-
-    def _fetch(self, path: str, checksum: str) -> str:
-        """Transfer a file to the controller, once for all its copies. Returns its path there. Raises CopyFailed."""
-        here = os.path.join(create_temporary_directory(checksum), os.path.basename(path))
-        if not os.path.exists(here):
-            self._connection.fetch_file(path, f"{here}.partial")
-            if not strip_shell_output(Path(f"{here}.partial"), checksum):
-                remedy = "Check that the login shell prints nothing (ssh HOST true), and the controller's free space"
-                raise CopyFailed(f"fetch {os.path.basename(path)}", "it has arrived with another SHA-256", remedy)
-            os.replace(f"{here}.partial", here)
-        return here
 
     def _with_place(self, options: Json, archive: str, task_vars: t.Any) -> Json:
         """Add where the archives are: in an entry of swarm_copies, or else in swarm_archive_restic or swarm_backup_directory."""
         settings = Settings.of(self, task_vars)
         options = dict(options)
+        is_controller = runs_on_controller(self, task_vars)
         if "place" in options:
             entry = entry_at(settings.get("swarm_copies"), options.pop("place"))
-            options = {**source_options(entry), **options}
+            options = {**reading_options(entry, settings, is_controller), **options}
             if not allows_become(entry):  # the task keyword alone would lose against ansible_become
                 self._connection.set_become_plugin(None)
         if is_path(archive) or names_place(options):
             return options
         if restic := settings.get("swarm_archive_restic"):
-            return {**options, **source_options(restic, "use swarm_archive_restic")}
+            return {**options, **reading_options(restic, settings, is_controller, "use swarm_archive_restic")}
         return {**options, "directory": settings.get("swarm_backup_directory") or "/var/backups/quorate-swarm"}
 
 

@@ -12,8 +12,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
     allows_become,
     entry_at,
-    source_options,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import reading_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import runs_on_controller
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
@@ -28,7 +29,7 @@ class ActionModule(FirstContactAction):
         settings = Settings.of(self, task_vars)
         if "place" in options:
             entry = entry_at(settings.get("swarm_copies"), options["place"])
-            options = {**options, **source_options(entry)}
+            options = {**options, **reading_options(entry, settings, runs_on_controller(self, task_vars))}
             if not allows_become(entry):  # the task keyword alone would lose against ansible_become
                 self._connection.set_become_plugin(None)
         elif not names_place(options):

@@ -112,6 +112,10 @@ class WrongKey(SwarmError):
     remedy = "Use the key that was current on this manager"
 
 
+class WrongPassword(SwarmError):
+    """No known password opens a backup. That says nothing about its content."""
+
+
 class Refused(SwarmError):
     """A safety check failed. The remedy names the option that overrides it, if there is one."""
 

@@ -13,6 +13,9 @@ description:
   - Transfers an archive from the controller to this host, stores it in a directory or a restic repository, reads it
     back and compares the checksums. Then applies O(keep_last) and the other retention options to those archives of
     that swarm that were stored with the same options.
+  - For a directory, the controller first encrypts the archive with the variable C(swarm_backup_password), as
+    C(NAME.age), unless it is encrypted already or stays on its host (O(remote_src)). It also encrypts the swarm's earlier
+    archives there anew if they have one of C(swarm_backup_former_passwords).
   - An archive that is already stored is verified, but not written again.
   - Without a destination, the archive is transferred to a temporary directory on this host, and decrypted if
     necessary.
@@ -36,9 +39,19 @@ options:
     default: false
   age_identity:
     description:
-      - File on the controller with the age identity or SSH key that decrypts an archive whose name ends in C(.age).
+      - File on the controller with the age identity or SSH key that decrypts an archive for recipients.
         Used only without a destination, and never sent to the host.
     type: path
+  encrypt:
+    description: Set it to V(false) to store a plain archive in O(directory), if that storage is encrypted anyway.
+    type: bool
+    default: true
+    version_added: 2.0.0
+  same_password:
+    description: Internal. Names of archives in O(directory) that the controller has found to have the same password.
+    type: list
+    elements: str
+    version_added: 2.0.0
   place:
     description:
       - Take the destination from this entry of C(swarm_copies), counted from 0, instead of from the options.
@@ -61,6 +74,8 @@ options:
     type: bool
     default: false
     version_added: 1.1.0
+requirements:
+  - pyrage on the controller, for archives with a password
 seealso:
   - module: quorate.swarm.swarm_archive_fetch
   - module: quorate.swarm.swarm_backup
@@ -95,6 +110,23 @@ other_series:
   type: dict
   sample: {last8-hourly24-daily7: 34}
   version_added: 1.1.0
+password_groups:
+  description: Internal. The swarm's archives that have a password. Those of one inner list are known to have the same.
+  returned: if O(directory) has any
+  type: list
+  elements: list
+  version_added: 2.0.0
+reencrypted:
+  description: Names of the archives that had a former password, and now have the current one.
+  returned: with C(swarm_backup_former_passwords) and O(directory), but not in check mode
+  type: list
+  elements: str
+  version_added: 2.0.0
+not_reencrypted:
+  description: The archives that may still need another password than the current one, each with the cause.
+  returned: with RV(reencrypted)
+  type: dict
+  version_added: 2.0.0
 path: {description: Where the archive is on this host., returned: without a destination, type: str}
 folder:
   description:
@@ -121,7 +153,9 @@ ARGUMENTS: dict[str, t.Any] = {
     "remote_src": {"type": "bool", "default": False},
     "age_identity": {"type": "path"},
     "place": {"type": "int"},
+    "encrypt": {"type": "bool", "default": True},
     "sheet_facts": {"type": "dict"},
+    "same_password": {"type": "list", "elements": "str", "no_log": False},
     "sheet": {"type": "dict"},
     "checksum": {"type": "str"},
     "initialize": {"type": "bool", "default": False},

@@ -111,6 +111,15 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+encrypted:
+  description:
+    - Names of the archives in O(directory) that are encrypted with a password, newest first.
+    - The controller adds the newest good one of each swarm to RV(archives), and any newer ones. It opens them with the
+      variable C(swarm_backup_password), and verifies them at most at the level V(files).
+  returned: if there are any
+  type: list
+  elements: str
+  version_added: 2.0.0
 directory:
   description: The directory that was listed, or null when O(archive) was given.
   returned: success
@@ -226,7 +235,7 @@ import functools
 import typing as t
 from pathlib import Path
 
-from ..module_utils.archive.listing import describe, list_archives
+from ..module_utils.archive.listing import archives_with_password, describe, list_archives
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.engine.private import require_programs
 from ..module_utils.host.data_root import state_directory
@@ -268,7 +277,10 @@ def inspect(host: Host) -> BackupInfo:
         verify = functools.partial(check.contents_of, **check_options, level=params["level"], folder=folder)
     listed = [describe(Path(archive))] if archive else list_archives(Path(params["directory"]))[: params["newest"]]
     entries = [check.entry_of(entry, verify, allow_foreign=bool(archive)) for entry in listed]
-    return BackupInfo(archives=entries, directory=None if archive else params["directory"])
+    if archive:
+        return BackupInfo(archives=entries, directory=None)
+    encrypted = archives_with_password(Path(params["directory"]))
+    return BackupInfo(archives=entries, directory=params["directory"], encrypted=encrypted or None)
 
 
 def main() -> None:

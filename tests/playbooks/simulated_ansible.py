@@ -32,6 +32,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 import ansible.cli
+import pyrage
 from ansible import constants
 from ansible.cli import playbook
 from ansible.errors import AnsibleConnectionFailure
@@ -52,6 +53,7 @@ from simulated_swarm import Json, World  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import PLANS  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import checked_arguments  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import specs  # noqa: E402
+from ansible_collections.quorate.swarm.tests.unit import quick_age  # noqa: E402
 
 PLUGINS = "ansible_collections.quorate.swarm.plugins"
 MODULES_OF_COLLECTION = f"{PLUGINS}.modules"
@@ -229,6 +231,7 @@ basic.AnsibleModule.run_command = run_command
 basic.AnsibleModule.log = lambda self, msg, log_args=None: None
 ActionBase._execute_module = execute_module
 local.Connection.fetch_file = fetch_file
+pyrage.passphrase.encrypt = quick_age.encrypt
 ansible.cli.init_plugin_loader = lambda path: None  # it was done above
 # Nothing changes while a task waits for its next try.
 task_executor.time = types.SimpleNamespace(sleep=lambda seconds: None)

@@ -47,7 +47,7 @@ def test_each_archive_is_copied_and_a_place_that_is_down_keeps_no_other_from_its
     for option in hosts:
         run = site.play("copy_archive", option, **options)
         assert run.status == 0, run.output
-    newest = {max(archives(site, host)) for host in ("m2", "b1")}
+    newest = {f"{max(archives(site, host))}.age" for host in ("m2", "b1")}
     assert newest <= {path.name for path in there.iterdir()}
 
 

@@ -117,7 +117,7 @@ def play(
             "swarm_managers": [host for host in infos if host[0] != "w"],
             "swarm_workers": [host for host in infos if host[0] == "w"],
         },
-        options={**defaults("swarm"), **options},
+        options={**defaults("swarm"), "swarm_backup_password": "of the backups", **options},
         task_results={"info": infos, **(task_results or {})},
         variables={host: {"ansible_host": address_of(host), **(variables or {}).get(host, {})} for host in infos},
     )

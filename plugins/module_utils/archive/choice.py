@@ -16,7 +16,7 @@ from ..parsing.destinations import is_address
 from ..parsing.paths import parse_path
 from .directory_reader import usual_state_in
 from .listing import renamed_archives
-from .manifest import cluster_of_name, time_of_name
+from .manifest import ENCRYPTED, cluster_of_name, time_of_name
 from .retention import archive_copies
 
 #: Among cluster IDs, it stands for all swarms if none of the others has a backup.
@@ -65,6 +65,7 @@ def choose_by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence
     path = Path(parse_path(parse_path(wanted, remote=True)))
     if is_latest(path.name) and not path.exists():
         return choose_in_directory(path.name, path.parent, None, cluster_ids)
+    path = Path(_stored_name(str(path)))
     if not path.exists():
         remedy = "Correct the path, or set swarm_archive_on to the host that has the archive"
         raise CopyFailed(f"fetch {path}", "No such file or directory", remedy)
@@ -77,10 +78,15 @@ def choose_by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence
     return path / names[0] if names else path
 
 
+def _stored_name(path: str) -> str:
+    """A backup reports the name of the plain archive, which also stands for its encrypted copy."""
+    return path + ENCRYPTED if not os.path.exists(path) and os.path.exists(path + ENCRYPTED) else path
+
+
 def choose_in_directory(wanted: str, directory: Path, relative_to: str | None, cluster_ids: t.Sequence[str]) -> Path:
     """Resolve `latest`, or a file name, which may also be in `relative_to`. Raises as choose_by_path() does."""
     if not is_latest(wanted):
-        paths = [os.path.join(folder, wanted) for folder in (directory, relative_to) if folder]
+        paths = [_stored_name(os.path.join(folder, wanted)) for folder in (directory, relative_to) if folder]
         found = [path for path in paths if os.path.exists(path)]
         # The name that a backup gave an archive identifies it, wherever it is.
         if len(found) > 1 and not time_of_name(wanted) and not _are_equal(found[0], found[1]):

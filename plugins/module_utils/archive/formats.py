@@ -29,6 +29,8 @@ def open_reader(path: Path) -> ArchiveReader:
         cause = "it is not a tar file (plain, gzip, xz, bzip2 or zstd), a zip file or a directory"
         raise bad_archive(path, cause, "Specify a backup archive")
     if found is Format.AGE:
-        remedy = "Decrypt it with age --decrypt, or use a playbook with swarm_archive_age_identity"
+        remedy = (
+            "Decrypt it with age --decrypt, or use a playbook with swarm_backup_password or swarm_archive_age_identity"
+        )
         raise bad_archive(path, "it is encrypted with age", remedy)
     return ZipReader(path) if found is Format.ZIP else TarStream(path, found)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import typing as t
@@ -12,9 +13,11 @@ from pathlib import Path
 
 from ..errors import SwarmError
 from .formats import open_reader
-from .manifest import ENCRYPTED, STATE, archive_name, time_of_name
+from .manifest import ENCRYPTED, STATE, archive_name, plain_name, time_of_name
 from .manifest_search import ManifestSearch
+from .password_record import salt_of
 from .reader import FILE, is_macos_metadata
+from .retention import archive_copies
 
 
 @dataclasses.dataclass(frozen=True)
@@ -74,6 +77,18 @@ def list_archives(directory: Path) -> list[ListedArchive]:
         raise SwarmError(f"list the archives of {directory}", str(error), "Specify a readable directory") from error
     found = [describe(directory / name) for name in names if time_of_name(name) and not name.endswith(ENCRYPTED)]
     return sorted(found, key=lambda listed: (listed.created, listed.path.name), reverse=True)
+
+
+def archives_with_password(directory: Path) -> list[str]:
+    """The names of a directory's archives that only the controller can read, newest first."""
+    names = set(os.listdir(directory)) if directory.is_dir() else set()
+    found = []
+    for name in archive_copies(names):
+        if name.endswith(ENCRYPTED) and plain_name(name) not in names:
+            with contextlib.suppress(OSError):  # retention has just removed it, or it is another user's
+                if salt_of(directory / name):
+                    found.append(name)
+    return found
 
 
 def of_same_manager(directory: Path, manifest: t.Mapping[str, t.Any]) -> list[tuple[Path, dict[str, t.Any]]]:

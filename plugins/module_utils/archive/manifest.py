@@ -145,6 +145,11 @@ def archive_name(*, cluster: str, node: str, created: str) -> str:
     return "_".join(["swarm", *parts, re.sub("[-:]", "", created)]) + ".tar.gz"
 
 
+def plain_name(path: str) -> str:
+    """The name or path of an archive without the ending that encryption adds."""
+    return path.removesuffix(ENCRYPTED)
+
+
 def time_of_name(path: str) -> str:
     """The time in the name of a plain or encrypted archive, as `YYYY-MM-DDTHH:MM:SSZ`; empty for any other name."""
     match = _NAME.fullmatch(path)

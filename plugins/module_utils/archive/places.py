@@ -10,13 +10,14 @@ the checks of these in parsing/destinations.py.
 from __future__ import annotations
 
 import os
-import shutil
 import typing as t
 from pathlib import Path
 
+from ..errors import CopyFailed
 from ..host.files import chunks_of, sha256_of, write_atomically
 from ..parsing.destinations import LOCATIONS
-from .manifest import cluster_of_name
+from .manifest import ENCRYPTED, cluster_of_name
+from .password_record import PasswordRecord
 from .restic import Restic
 from .restic_program import environment_of
 from .retention import UNRECORDED, archive_copies
@@ -71,7 +72,9 @@ class Directory:
             write_sheet(self._path, cluster_of_name(archive.name), sheet)
         is_new = not (self._path / archive.name).exists()
         with archive.open("rb") as source, write_atomically(self._path / archive.name) as target:
-            shutil.copyfileobj(source, target)
+            checksum = sha256_of(chunks_of(source), target)
+            if not is_new:  # the file that it replaces may be the only copy
+                _require_written(target, checksum, archive.name)
         if is_new:
             SeriesRecord(self._path, cluster_of_name(archive.name)).add(archive.name, series)
 
@@ -82,6 +85,24 @@ class Directory:
     def remove(self, names: t.Sequence[str]) -> None:
         for name in names:
             (self._path / name).unlink()
+
+    def password_groups(self, cluster: str) -> list[list[str]]:
+        """The archives of a swarm that are encrypted with a password, as PasswordRecord groups them; newest first."""
+        names = [name for name in self.archives() if cluster_of_name(name) == cluster and name.endswith(ENCRYPTED)]
+        return PasswordRecord(self._path, cluster).groups(names)
+
+    def record_same_password(self, names: t.Sequence[str]) -> None:
+        PasswordRecord(self._path, cluster_of_name(names[0])).write(names)
+
+
+def _require_written(file: t.IO[bytes], checksum: str, name: str) -> None:
+    """Read a new file back from its storage. Raises CopyFailed if it has another checksum."""
+    file.flush()
+    os.fsync(file.fileno())
+    with open(file.fileno(), "rb", closefd=False) as written:
+        written.seek(0)
+        if sha256_of(chunks_of(written)) != checksum:
+            raise CopyFailed(f"replace {name}", "the new file differs when it is read back", "Check the storage")
 
 
 Place = t.Union[Directory, Restic]

@@ -14,7 +14,7 @@ import typing as t
 from ..errors import Refused
 from ..moment import is_past, moment
 from ..parsing.destinations import DEFAULT_RETENTION
-from .manifest import ENCRYPTED, cluster_of_name, time_of_name
+from .manifest import cluster_of_name, plain_name, time_of_name
 
 #: The retention rules, named as in restic, each with the strftime format of its period.
 KEEP: dict[str, str] = {
@@ -113,20 +113,16 @@ def superseded_copies(paths: t.Iterable[str], like: str, keep: t.Mapping[str, t.
 
     Args:
         paths: The copies in a place.
-        like: The new copy. Copies of other swarms are never chosen, nor plain ones when this one is encrypted, and the other
-            way round; nor is this one.
+        like: The new copy. Neither this one nor copies of other swarms are chosen. A plain and an encrypted copy of one
+            archive count as one.
         keep: The rules, such as `{"keep_daily": 7}`; without any, nothing is chosen.
     """
     rules = keep_rules(keep)
     name = posixpath.basename(like)
-    older = [
-        path
-        for path in paths
-        if _has_same_swarm_and_encryption(path, name) and time_of_name(path) <= time_of_name(name)
-    ]
+    older = [path for path in paths if _has_same_swarm(path, name) and time_of_name(path) <= time_of_name(name)]
     newest_first = sorted(older, key=lambda path: (time_of_name(path), path), reverse=True)
-    kept = kept_by(rules, {path: time_of_name(path) for path in newest_first})
-    return [path for path in newest_first if path not in kept and posixpath.basename(path) != name]
+    kept = kept_by(rules, {plain_name(path): time_of_name(path) for path in newest_first})
+    return [path for path in newest_first if plain_name(path) not in kept and posixpath.basename(path) != name]
 
 
 def plan_pruning(
@@ -141,7 +137,7 @@ def plan_pruning(
         all_series: Apply them to the archives of all series together.
         may_adopt: False if an archive's series could not be read. The unrecorded ones may belong to that series.
     """
-    comparable = {path: name for path, name in series.items() if _has_same_swarm_and_encryption(path, like)}
+    comparable = {path: name for path, name in series.items() if _has_same_swarm(path, like)}
     names = series_pruned_by(rules)
     unrecorded = {
         path: time_of_name(path)
@@ -165,10 +161,9 @@ def describe_other_series(other_series: t.Mapping[str, int]) -> str:
     return f"archives stored under other retention rules were left alone ({counts})"
 
 
-def _has_same_swarm_and_encryption(path: str, like: str) -> bool:
-    """Whether a path is that of an archive of the same swarm, and both or neither are encrypted."""
-    is_same_swarm = bool(time_of_name(path)) and cluster_of_name(path) == cluster_of_name(like)
-    return is_same_swarm and path.endswith(ENCRYPTED) == like.endswith(ENCRYPTED)
+def _has_same_swarm(path: str, like: str) -> bool:
+    """Whether a path is that of an archive of the same swarm."""
+    return bool(time_of_name(path)) and cluster_of_name(path) == cluster_of_name(like)
 
 
 def kept_by(rules: t.Mapping[str, int], created: t.Mapping[str, str]) -> set[str]:

@@ -89,6 +89,11 @@ def password_keys(given: t.Mapping[str, t.Any]) -> list[str]:
     return [name for name in ("password", "password_file") if name in given] + variables
 
 
+def shares_password(given: t.Mapping[str, t.Any]) -> bool:
+    """Whether a destination is a restic repository without a password of its own."""
+    return bool(location_keys(given)) and "directory" not in given and not password_keys(given)
+
+
 def is_address(value: object) -> bool:
     """Whether a value has the form of a URL, of HOST:PATH, of a backend of restic or of a path of Windows."""
     text = unquoted(value)

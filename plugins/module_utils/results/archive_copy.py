@@ -17,6 +17,10 @@ class ArchiveCopyResult:
     checksum: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: absent in check mode
     removed: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     other_series: dict[str, int] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
-    # Without one, from the action plugin:
+    password_groups: list[list[str]] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    # With former passwords, from the action plugin:
+    reencrypted: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    not_reencrypted: dict[str, str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: with the causes
+    # Without a destination, from the action plugin:
     path: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     folder: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)

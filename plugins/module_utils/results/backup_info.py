@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ..encoding import encode
+from ..encoding import OMIT_NONE, encode
 from ..raft.reached_point import AmbiguousRemoval, LogPoint
 from .manifest import InventoryItem, Manifest, SwarmObjects
 from .steps import Step
@@ -123,4 +123,5 @@ class ArchiveInfo:
 class BackupInfo:
     archives: list[ArchiveInfo]  #: newest first
     directory: str | None = None  #: None if one archive was named
+    encrypted: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: names, newest first
     changed: bool = False

@@ -50,6 +50,10 @@ class PlaceListing:
             return cls(source, {}, problem=outcome.cause or "the host did not answer")
         return cls(source, choice.newest_first(outcome.value.archives, outcome.value.renamed), outcome.value.place)
 
+    def has(self, name: str) -> bool:
+        """Whether the place has an archive of this name, or its encrypted copy."""
+        return not {name, name + ENCRYPTED}.isdisjoint(map(os.path.basename, self.archives))
+
     @property
     def label(self) -> str:
         return (
@@ -136,7 +140,7 @@ def locate(listings: t.Sequence[PlaceListing]) -> tuple[ArchiveSource, list[str]
     wanted = usual.source
     warnings = [warning(sentence) for sentence in (*unread_places(listings[1:]), *empty_destinations(listings))]
     if not choice.is_latest(wanted.archive):
-        having = [listing for listing in listings if wanted.archive in map(os.path.basename, listing.archives)]
+        having = [listing for listing in listings if listing.has(wanted.archive)]
         return (having[0].source, []) if having else (wanted, warnings)
     own = newest_of_each_swarm([usual])
     anywhere = newest_of_each_swarm(listings)

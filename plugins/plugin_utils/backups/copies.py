@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
     is_address,
     location_keys,
     parse_destination,
-    password_keys,
+    shares_password,
     without_credentials,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
@@ -31,7 +31,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 #: What a copy can have, beside `host` and `become`: for a directory, and for a restic repository.
-_OF_DIRECTORIES = frozenset({"directory", "recipients", *KEEP})
+_OF_DIRECTORIES = frozenset({"directory", "encrypt", "recipients", *KEEP})
 _OF_RESTIC = frozenset(
     {"repository", "repository_file", "password", "password_file", "environment", "initialize", "timeout", *KEEP}
 )
@@ -47,16 +47,30 @@ class CopyDestination:
     recipients: list[str]
     target: str  #: its description, for messages and metrics
     become: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: only if the entry sets it
+    is_encrypted_by_controller: bool = False  #: whether it is a directory whose archives get swarm_backup_password
 
 
 def parse_copy_entry(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
-    """Parse an entry of swarm_copies, omitting unset keys. A path alone is a directory on the controller. Raises Refused."""
+    """Parse an entry of swarm_copies, omitting unset keys. Raises Refused.
+
+    A path alone is a directory on the controller, which is also the host of a repository without its own password.
+    """
     given = parse_destination(copy, attempted, host_of_path="localhost")
+    if shares_password(given):
+        given.setdefault("host", "localhost")
     if given.get("host") == "localhost":
         for name in given.keys() & {"directory", "repository_file", "password_file"}:
             if not given[name].startswith(("/", "~")):  # others stay as typed: they are labels of metrics
                 given[name] = parse_path(given[name])
     return given
+
+
+def is_encrypted(entry: t.Mapping[str, t.Any], attempted: str = "use swarm_copies") -> bool:
+    """Whether a parsed entry has not opted out of encryption. Raises Refused."""
+    try:
+        return bool(boolean(entry.get("encrypt", True)))
+    except TypeError:
+        raise Refused(attempted, f"encrypt is {entry['encrypt']!r}", "Set encrypt to true or false") from None
 
 
 def allows_become(copy: t.Any) -> bool:
@@ -102,12 +116,17 @@ def local_path(options: t.Mapping[str, t.Any]) -> str:
     return "" if is_address(path) else path
 
 
+def parse_destinations(copies: t.Iterable[t.Any], inventory: t.Iterable[str]) -> list[CopyDestination]:
+    """Validate each entry of swarm_copies, given the hosts of the inventory. Raises Refused."""
+    hosts = ("", "localhost", *inventory)
+    return [_destination(number, copy, hosts) for number, copy in enumerate(copies)]
+
+
 def copy_plan(play: Play) -> list[CopyDestination]:
     """Return the destinations in swarm_copies. Raises Refused if an entry is invalid."""
     if not play.shared.swarm_copies:
         return []
-    hosts = ("", "localhost", *play.groups["all"])
-    plan = [_destination(number, copy, hosts) for number, copy in enumerate(play.shared.swarm_copies)]
+    plan = parse_destinations(play.shared.swarm_copies, play.groups["all"])
     targets = [entry.target for entry in plan]
     for target in targets:
         if targets.count(target) > 1:
@@ -120,7 +139,7 @@ def copy_plan(play: Play) -> list[CopyDestination]:
 
 
 def _encrypted_as_in(others: t.Sequence[t.Any], destination: CopyDestination, copy: t.Any) -> CopyDestination:
-    """Give an unencrypted directory the recipients that another host of the swarm has in its swarm_copies.
+    """Give a directory without recipients those that another host of the swarm has in its swarm_copies.
 
     If that host lists the same directory, only this entry counts.
     """
@@ -137,7 +156,11 @@ def _encrypted_as_in(others: t.Sequence[t.Any], destination: CopyDestination, co
         raise Refused(
             "validate swarm_copies", cause, "Give the line that age-keygen -y prints, never the identity itself"
         )
-    return dataclasses.replace(destination, recipients=list(dict.fromkeys(recipients)))
+    if not recipients:
+        return destination
+    return dataclasses.replace(
+        destination, recipients=list(dict.fromkeys(recipients)), is_encrypted_by_controller=False
+    )
 
 
 def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> CopyDestination:
@@ -170,17 +193,29 @@ def _destination(number: int, copy: t.Any, hosts: t.Container[str]) -> CopyDesti
         if not _RECIPIENT.fullmatch(recipient):
             cause = f"recipient {place} is not a public key of age, ssh-ed25519 or ssh-rsa"
             raise refused(cause, "Give the line that age-keygen -y prints, never the identity itself")
+    encrypts = is_encrypted(given, f"validate destination {number + 1}")
+    if recipients and not encrypts:
+        raise refused("it has recipients, but encrypt is false", "Remove one of them")
+    if shares_password(given) and host != "localhost":
+        cause = f"it has no password, and swarm_backup_password stays on the controller, so {host} cannot open it"
+        raise refused(cause, "Remove host, so that the controller runs restic, or give the repository its own password")
     where = {"": "", "localhost": " on the controller"}.get(host, f" on {host}")
     target = directory or _repository(given, refused)
-    return CopyDestination(place=number, host=host, recipients=recipients, target=f"{target}{where}", become=become)
+    return CopyDestination(
+        place=number,
+        host=host,
+        recipients=recipients,
+        target=f"{target}{where}",
+        become=become,
+        is_encrypted_by_controller=bool(directory) and encrypts and not recipients,
+    )
 
 
 def _repository(given: Json, refused: t.Callable[[str, str], Refused]) -> str:
-    """Describe a restic repository. Raises Refused when it, or its password, is not given."""
-    for what, ways in (("repository", location_keys(given)), ("password", password_keys(given))):
-        if not ways:
-            remedy = f"Set one of {what}, {what}_file and RESTIC_{what.upper()} in environment"
-            raise refused(f"its {what} is not set", remedy)
+    """Describe a restic repository. Raises Refused when it is not given."""
+    if not location_keys(given):
+        remedy = "Set one of repository, repository_file and RESTIC_REPOSITORY in environment"
+        raise refused("its repository is not set", remedy)
     repository = given.get("repository", "")
     if without_credentials(repository) != repository:
         remedy = "Give the whole address in repository_file, or as RESTIC_REPOSITORY in environment"

@@ -18,7 +18,9 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
     copy_plan,
     parse_copy_entry,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.reencryption import describe_left
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import to_do
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 
 
@@ -35,6 +37,17 @@ def other_series_of_copies(play: Play, host: str) -> dict[str, dict[str, int]]:
 def removed_copies(play: Play, host: str) -> dict[str, list[str]]:
     """Return the older archives that retention has removed, by destination."""
     return {target: made.removed or [] for target, made in _made_copies(play, host)}
+
+
+def reencrypted_copies(play: Play, host: str) -> dict[str, list[str]]:
+    """Return the earlier archives that were moved from a former password to the current one, by destination."""
+    return {target: made.reencrypted for target, made in _made_copies(play, host) if made.reencrypted}
+
+
+def password_warnings(play: Play, host: str) -> list[str]:
+    """Name the archives that may still need a former password."""
+    made = _made_copies(play, host)
+    return [to_do(text) for target, copy in made for text in describe_left(target, copy.not_reencrypted or {})]
 
 
 def _made_copies(play: Play, host: str) -> t.Iterator[tuple[str, ArchiveCopyResult]]:
@@ -67,7 +80,9 @@ def _result(play: Play, host: str, archive: str, destination: CopyDestination) -
     directory = parse_copy_entry(play.shared.swarm_copies[destination.place]).get("directory")
     if not directory:
         return CopyResult("restic", destination.target, "", problem)
-    path = os.path.join(directory, name) + (ENCRYPTED if destination.recipients else "")
+    path = os.path.join(directory, name) + (
+        ENCRYPTED if destination.recipients or destination.is_encrypted_by_controller else ""
+    )
     return CopyResult("controller" if destination.host == "localhost" else "host", destination.target, path, problem)
 
 

@@ -13,8 +13,8 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health, stop_reasons
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.other_runs import run_in_progress
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.manager_choice import choose
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.protection import protected_copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.backup import BackupOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarm_workloads import workloads_of
@@ -24,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs impor
 
 def require_possible_backup(play: Play, swarm: Swarm, attempted: str) -> None:
     """Raise Refused if the settings of the role backup, or swarm_copies, do not allow a backup of this swarm."""
-    copy_plan(play)
+    protected_copy_plan(play, str(swarm.host), swarm.view.nodes)
     of_backup = dataclasses.replace(play, options={**play.options, **_backup_options(play, str(swarm.host), attempted)})
     options = of_backup.options_for(BackupOptions)
     problem = _problem(of_backup, swarm, options)

@@ -7,11 +7,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import shares_password
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import CopyDestination, parse_copy_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.facts import needed_key
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RepositorySummary
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import PASSWORD
 
 
 def unlock_key_lines(play: Play, manifest: Manifest | None) -> t.Iterator[str]:
@@ -41,7 +43,10 @@ def password_line(place: RepositorySummary) -> str:
 
 def archive_copy_lines(play: Play, destinations: t.Iterable[CopyDestination]) -> t.Iterator[str]:
     for destination in destinations:
-        if destination.recipients:
+        entry = parse_copy_entry(play.shared.swarm_copies[destination.place])
+        if destination.is_encrypted_by_controller or shares_password(entry):
+            yield f"A restore from {destination.target} needs {PASSWORD}. Keep a copy outside the controller"
+        elif destination.recipients:
             yield f"A restore from {destination.target} needs the age identity of a recipient"
-        elif "directory" not in parse_copy_entry(play.shared.swarm_copies[destination.place]):
+        elif "directory" not in entry:
             yield f"A restore from {destination.target} needs its password"

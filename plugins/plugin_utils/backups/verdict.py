@@ -12,7 +12,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage impor
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import copy_plan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import removed_copies
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import (
+    reencrypted_copies,
+    removed_copies,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.manager_choice import ManagerChoice
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import (
     archive_copy_lines,
@@ -45,6 +48,10 @@ def backup_verdict(
         f"Archive: {name}",
         f"Stored in {directory} on {host}{_removals(backup.removed)}",
         *(f"Copied to {copy.target}{_removals(removed.get(copy.target))}" for copy in copies if not copy.problem),
+        *(
+            f"Moved {counted(len(names), 'earlier archive')} in {target} to the current password"
+            for target, names in reencrypted_copies(play, host).items()
+        ),
         *_unstored_volumes(play, choice),
         *unlock_key_lines(play, backup.manifest),
         *archive_copy_lines(play, copy_plan(play)),

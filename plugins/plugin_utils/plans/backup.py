@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import (
     copy_results,
     other_series_of_copies,
+    password_warnings,
     retention_notes,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.manager_choice import (
@@ -28,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.manager_choi
     choose,
     possible_managers,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.protection import protected_copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.restore_needs import (
     archive_copy_lines,
     unlock_key_lines,
@@ -105,7 +107,8 @@ def _choices(play: Play) -> list[ManagerChoice]:
     for swarm in swarms:
         try:
             choice = choose(swarm, play.adopt_settings(swarm.infos, must_agree=False))
-            copy_plan(_of_archive(play, choice.swarm))
+            if choice.swarm.host:
+                protected_copy_plan(_of_archive(play, choice.swarm), choice.swarm.host, choice.swarm.view.nodes)
         except Refused as error:
             if len(swarms) == 1:
                 raise
@@ -211,6 +214,7 @@ def report(play: Play) -> BackupReport:
             services = checked.summaries.get(swarm.cluster_id, "")
             result.verdict += backup_verdict(plays[str(swarm.host)], choice, backup, own_copies, services)
     result.lines += retention_notes(_other_series(plays, backups))
+    result.closing_warnings = [line for host in backups for line in password_warnings(plays[host], host)]
     result.lines += map(detail, _restore_needs(plays, backups))
     result.retry += [host for host, problem in strays(infos, swarms).items() if problem]
     report_blank_managers(result, play, _without_named_swarm(play))

@@ -11,12 +11,14 @@ import posixpath
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import counted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import BackupInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import CopyDestination, copy_plan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import CopyDestination
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_outcomes import (
     copy_results,
     other_series_of_copies,
+    password_warnings,
     retention_notes,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.protection import protected_copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.results import CopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, failed
@@ -44,7 +46,7 @@ def plan(play: Play) -> CopyPlan:
     """Select the archive of each host."""
     result = CopyPlan()
     for host in play.hosts:
-        result.copies[host] = copy_plan(play.adopt_settings([host], must_agree=False))
+        result.copies[host] = protected_copy_plan(play.adopt_settings([host], must_agree=False), host)
         if not result.copies[host]:
             raise Refused(
                 _ATTEMPTED,
@@ -104,5 +106,6 @@ def _report(play: Play, archives: dict[str, str]) -> CopyReport:
     return CopyReport(
         lines=[detail(f"{verb} to {copy.target}") for copy in copies if not copy.problem] + notes,
         steps=results,
+        closing_warnings=[line for host in archives for line in password_warnings(play.for_host(host), host)],
         problems=[printable(copy.problem) for copy in copies if copy.problem],
     )

@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import expectations
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.protection import require_later_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.result import HealthResult, hosts_in
 from ansible_collections.quorate.swarm.plugins.plugin_utils.maintenance.model import (
     NEW_TURNS,
@@ -78,6 +79,8 @@ def plan(play: Play) -> MaintainPlan:
         SwarmScheduler(play, swarm, decided).schedule()
         if any(host in decided.turns[turn] for turn in NEW_TURNS for host in hosts):
             decided.fresh += hosts
+    if len(swarms) == 1:  # of several, the backup leaves out the one that it refuses
+        require_later_copies(play, decided.fresh)
     decided.left_out += _skipped_strays(play, health)
     skips = [failed(reason) for reason in decided.left_out]
     decided.lines += skips if decided.nodes else map(detail, skips)  # without a plan, the report follows at once

@@ -14,6 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.repair impor
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.protection import require_later_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import joining, node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.successor_data import is_parked
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import host_names
@@ -161,6 +162,7 @@ def plan(play: Play) -> RepairPlan:
         _add_loss(result, play, diagnoses)
     result.address_warnings = description.address_warnings(play, choice, diagnoses)
     result.lines += result.address_warnings
+    require_later_copies(play, diagnoses)
     result.intent = _intent(result)
     result.acts = not play.check
     return result
@@ -178,6 +180,7 @@ def _without_damage(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> Rep
         )
     if result.tidy or result.temporary_managers or _has_absent_nodes(play, choice, diagnoses):
         result.lines.append("No state is damaged, but not all nodes or services are back")
+        require_later_copies(play, diagnoses)
         result.intent = _intent(result)
         result.acts = not play.check
     elif silent := [host for host, info in play.infos.items() if info.is_silent and host not in _lost_hosts(play)]:

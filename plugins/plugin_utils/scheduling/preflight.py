@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import parse_copy_entry
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.protection import require_protected_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.directory import nearest_existing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     COPIES,
@@ -130,7 +131,9 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
         findings.in_home = [name for name in (MAIN, COPIES) if findings.notes and _names_home(values.get(name))]
         if any(_names_home(entry.get("directory")) for entry in destinations if entry.get("host") == "localhost"):
             findings.in_home.append("swarm_copies")
-    except SwarmError as error:
+        if destinations and not _is_worker(settings):
+            require_protected_copies(settings)
+    except (SwarmError, AnsibleError) as error:  # Settings quotes no secret
         findings.problem = findings.problem or str(error)
     return findings
 

@@ -17,22 +17,30 @@ PASSWORD = "swarm_backup_password"
 FORMER_PASSWORDS = "swarm_backup_former_passwords"
 
 _VAULT = "group_vars/all/backup_password.yml"
-#: Pasting it again replaces no password. The shell comment keeps the rest of a message out of the command.
-_MAKE_PASSWORD = (
-    f"mkdir -p group_vars/all && test ! -e {_VAULT} && echo {PASSWORD}: p$(openssl rand -hex 24) "
-    f"| ansible-vault encrypt --output {_VAULT} && ansible-vault view {_VAULT} # then use --ask-vault-pass"
+#: Pasting it again replaces no password. Only the value is encrypted, so other playbooks need no vault password.
+_MAKE_PASSWORD = " && ".join(
+    [
+        f"test ! -s {_VAULT}",
+        "mkdir -p group_vars/all",
+        # Ansible ignores group_vars/all.yml as soon as that directory exists.
+        "find group_vars -maxdepth 1 -type f -name 'all.*' -exec mv -n {} group_vars/all ';'",
+        "new=$(openssl rand -hex 24)",
+        f"printf $new | ansible-vault encrypt_string --stdin-name {PASSWORD} --output {_VAULT}",
+        "echo $new",
+        "echo From now on, add --ask-vault-pass",  # takes the full stop of the message
+    ]
 )
 
 
 def backup_password(settings: Settings) -> str:
     """Return swarm_backup_password; empty if it is not set. Raises Refused, and AnsibleError for a closed vault."""
-    return _password(settings.get(PASSWORD), PASSWORD)
+    return parse_password(settings.get(PASSWORD), PASSWORD)
 
 
 def former_passwords(settings: Settings) -> list[str]:
     """Return swarm_backup_former_passwords. A single text is one password, whatever it contains. Raises as above."""
     given = settings.get(FORMER_PASSWORDS)
-    passwords = (_password(entry, FORMER_PASSWORDS) for entry in (given if isinstance(given, list) else [given]))
+    passwords = (parse_password(entry, FORMER_PASSWORDS) for entry in (given if isinstance(given, list) else [given]))
     return [password for password in passwords if password]
 
 
@@ -45,7 +53,7 @@ def missing_password(attempted: str) -> Refused:
     return Refused(attempted, f"{PASSWORD} is not set", remedy)
 
 
-def _password(value: t.Any, variable: str) -> str:
+def parse_password(value: t.Any, variable: str) -> str:
     """Return a password as stock age and restic read it: without the line break that a vault often has at its end."""
     if value is not None and not isinstance(value, str):
         cause = "it is not a string, so it may differ from what you typed: without quotes, YAML reads 010 as 8"

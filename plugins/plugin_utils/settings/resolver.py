@@ -16,6 +16,10 @@ from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible.template import Templar
 from ansible.utils.display import Display
 
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import (
+    parse_destination,
+    shares_password,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
@@ -193,6 +197,9 @@ class Settings:
                 self.warn(warning)
         if name == "swarm_managers_group" and value == documented and self.single_host:
             return value if value in self.variables["groups"] else "all"
+        if name == "swarm_archive_on" and default is not None and self._value(name, None) is None:
+            restic = self.get("swarm_archive_restic")  # only the controller has swarm_backup_password
+            return "localhost" if shares_password(parse_destination(restic, "use swarm_archive_restic")) else value
         declared = self._declared(name)
         return list(dict.fromkeys([*value, *declared])) if declared else value
 

@@ -20,7 +20,7 @@ _DESTINATION_KEYS = (
     *LOCATIONS,
     *NODE_KEYS,
     *KEEP,
-    *"become environment host initialize limit_download limit_upload name password password_file".split(),
+    *"become encrypt environment host initialize limit_download limit_upload name password password_file".split(),
     *"recipients stall_timeout timeout".split(),
 )
 

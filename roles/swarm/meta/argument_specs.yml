@@ -84,7 +84,8 @@ argument_specs:
         description:
           - Inventory host that stores the archives or runs restic, usually the controller. V(localhost) is the
             controller. An empty string is the host that needs the archive, such as the restore host.
-          - Defaults to the controller, or to the verifying host for C(verify_backup).
+          - Defaults to the controller, or to the verifying host for C(verify_backup). Only the controller can open a
+            C(swarm_archive_restic) without a password of its own.
         type: str
       swarm_escrow_file:
         description:
@@ -196,7 +197,8 @@ argument_specs:
           - Destinations for each new archive. A path is a directory on the controller with the default
             retention.
           - Any other destination is a dictionary with C(host) and the destination and retention options of
-            M(quorate.swarm.swarm_archive_copy). An archive in a C(directory) is encrypted if C(recipients) is set.
+            M(quorate.swarm.swarm_archive_copy). An archive in a C(directory) is encrypted with C(swarm_backup_password),
+            or for its C(recipients), unless C(encrypt) is false. A restic repository without a password uses that one too.
         type: list
         elements: raw
         default: []
@@ -210,7 +212,7 @@ argument_specs:
         type: dict
         default: {}
       swarm_archive_age_identity:
-        description: File on the controller with the age identity or SSH key that decrypts C(.age) archives.
+        description: File on the controller with the age identity or SSH key that decrypts archives for C(recipients).
         type: path
         default: ""
   repository:

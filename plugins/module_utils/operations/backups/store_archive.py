@@ -9,7 +9,7 @@ import typing as t
 from pathlib import Path
 
 from ...archive.manifest import cluster_of_name
-from ...archive.places import Place
+from ...archive.places import Directory, Place
 from ...archive.retention import Pruning, archive_copies, keep_rules, plan_pruning, series_of
 from ...errors import CopyFailed, Refused
 from ...host.files import remove_leftovers
@@ -43,19 +43,28 @@ def store_archive(host: Host, place: Place, archive: Path) -> ArchiveCopyResult:
     checksum = checksum_of(host, archive)
     made = place.prepare(initialize=host.params["initialize"], check_mode=host.check)
     if host.check:
-        return ArchiveCopyResult(changed=made or archive.name not in place.archives(), removed=[])
+        changed = made or archive.name not in place.archives()
+        return ArchiveCopyResult(changed=changed, removed=[], password_groups=_password_groups(place, archive.name))
     remove_leftovers(archive.parent)
     is_new = not place.has(archive.name, checksum)
     if is_new:
         place.store(archive, series_of(rules), _sheet_text(host))
     _verify(place, archive.name, checksum)
     pruning = _prune(host, place, archive.name, rules)
+    if isinstance(place, Directory) and host.params.get("same_password"):
+        place.record_same_password(host.params["same_password"])
     return ArchiveCopyResult(
         changed=is_new or bool(pruning.removed),
         checksum=checksum,
         removed=pruning.removed,
         other_series=pruning.other_series,
+        password_groups=_password_groups(place, archive.name),
     )
+
+
+def _password_groups(place: Place, name: str) -> list[list[str]] | None:
+    groups = place.password_groups(cluster_of_name(name)) if isinstance(place, Directory) else []
+    return groups or None
 
 
 def _sheet_text(host: Host) -> str:

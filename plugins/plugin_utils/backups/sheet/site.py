@@ -14,11 +14,11 @@ import typing as t
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
-from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import public_address
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import public_address, shares_password
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import Template
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import parse_copy_entry
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import is_encrypted, parse_copy_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import can_relay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     COPIES,
@@ -29,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.execution_environment import (
     is_execution_environment,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import PASSWORD
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import DECLARATIONS, Settings
 
 #: The only variables of a backend whose values are printed.
@@ -108,6 +109,11 @@ class Site:
         self.secrets.append(Secret(name, origin))
         return Template.of(name)
 
+    def _add_backup_password(self) -> None:
+        """Name swarm_backup_password once, however many destinations need it."""
+        if PASSWORD not in self.variables:
+            self.variables[PASSWORD] = self._add_secret("backup_password", PASSWORD)
+
     def _add_repository(self, name: str, repository: Repository) -> None:
         origin = repository.variable
         if repository.local_path:
@@ -136,6 +142,8 @@ class Site:
                 reading["swarm_archive_age_identity"] = f"{name}_identity"
                 recipients = " or ".join(str(recipient)[:24] for recipient in parse_list(copy["recipients"]))
                 self.secrets.append(Secret(f"{name}_identity", f"the age identity file for {recipients}...", False))
+            elif is_encrypted(copy):
+                self._add_backup_password()
             self.archives.append(reading)
             return
         environment = copy.get("environment", {})
@@ -150,7 +158,11 @@ class Site:
             value["repository"] = self._add_secret(f"{name}_address", origin_of("repository"))
         if isinstance(value["repository"], Template):  # the key repository must not have a password
             value.setdefault("environment", {})["RESTIC_REPOSITORY"] = value.pop("repository")
-        self.variables[name] = {**value, "password": self._add_secret(f"{name}_password", origin_of("password"))}
+        if shares_password(copy):
+            self._add_backup_password()
+        else:
+            value["password"] = self._add_secret(f"{name}_password", origin_of("password"))
+        self.variables[name] = value
         self.archives.append({"swarm_archive_on": host or "localhost", "swarm_archive_restic": Template.of(name)})
 
     def _backend(self, name: str, address: str, environment: t.Mapping[str, str], origin: str) -> dict[str, t.Any]:

@@ -5,7 +5,14 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import (
+    ENCRYPTED,
+    cluster_of_name,
+    time_of_name,
+)
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import (
     created_at,
     future_archives,
@@ -72,12 +79,25 @@ def check_archives(context: Context) -> Findings:
         what = f"{len(future)} archive(s), such as {future[0].path}, are dated in the future: a clock was ahead"
         remedy = "Correct the clocks, and make a new backup. Then delete these archives, because retention will not"
         yield Finding("backup_from_future", "warning", what, remedy=remedy)
-    if newest:
+    if unopened := _unopened_archive(context):
+        yield Finding(
+            "backup_missing", "error", f"{unopened.path} was not checked", remedy=str(unopened.problem).rstrip(".")
+        )
+    elif newest:
         yield from check_age(created_at(newest), newest.path, "backup", limit=limit, now=now)
     elif not future:
         invalid = sum(not archive.good for archive in context.archives)
         what = "the swarm has no valid archive" + (f" ({invalid} invalid)" if invalid else "")
         yield Finding("backup_missing", "error", what, remedy=f"Back it up: {_BACK_UP}")
+
+
+def _unopened_archive(context: Context) -> ArchiveInfo | None:
+    """Return the swarm's newest archive if it is encrypted, and the controller could not open it."""
+    own = [archive for archive in context.archives if cluster_of_name(archive.path) == context.swarm.cluster_id]
+    newest = max(own, key=lambda archive: time_of_name(archive.path), default=None)
+    return (
+        newest if newest and newest.path.endswith(ENCRYPTED) and newest.error not in (None, BadArchive.kind) else None
+    )
 
 
 def check_age(created: str, place: str, playbook: str, *, limit: float, now: float) -> Findings:

@@ -87,10 +87,17 @@ def test_the_newest_of_an_hour_and_of_a_week_at_the_turn_of_the_year() -> None:
     assert module.superseded_copies(names, names[-1], {"keep_monthly": 5}) == [names[1], names[0]]
 
 
-def test_other_swarms_other_files_and_the_other_form_are_left_alone() -> None:
+def test_other_swarms_and_other_files_are_left_alone() -> None:
     mine = [name("2026-01-01T00:00:00Z"), name("2026-01-02T00:00:00Z")]
-    others = ["notes.txt", name("2026-01-01T00:00:00Z", "green"), name("2026-01-01T00:00:00Z", suffix=".age")]
+    others = ["notes.txt", name("2026-01-01T00:00:00Z", "green")]
     assert module.superseded_copies(mine + others, mine[1], {"keep_last": 1}) == [mine[0]]
+
+
+def test_plain_and_encrypted_archives_share_their_retention_and_two_forms_count_once() -> None:
+    plain = [name(f"2026-01-0{day}T00:00:00Z") for day in (1, 2, 3)]
+    encrypted = [name(f"2026-01-0{day}T00:00:00Z", suffix=".age") for day in (3, 4)]
+    assert module.superseded_copies(plain + encrypted, encrypted[1], {"keep_last": 3}) == [plain[0]]
+    assert set(module.superseded_copies(plain + encrypted, encrypted[1], {"keep_last": 1})) == {*plain, encrypted[0]}
 
 
 def test_a_backup_takes_a_number_or_rules() -> None:
@@ -235,7 +242,7 @@ def test_in_any_history_each_series_keeps_what_it_would_keep_alone(seed: int) ->
 
 def test_other_swarms_and_clocks_that_were_ahead_do_not_prevent_adoption() -> None:
     stored = {name(day): module.UNRECORDED for day in (*DAYS[:2], DAYS[-1])}
-    stored[name(DAYS[0], "green")] = stored[name(DAYS[0], suffix=".age")] = "daily7"
+    stored[name(DAYS[0], "green")] = "daily7"
     assert run(stored, moment(DAYS[2]), {"keep_last": 2}) == [name(DAYS[0])]
 
 

@@ -39,6 +39,7 @@ def test_a_copy_to_a_host() -> None:
         "host": "store",
         "recipients": [RECIPIENT],
         "target": "/srv/a on store",
+        "is_encrypted_by_controller": False,
     }
 
 
@@ -49,6 +50,7 @@ def test_a_copy_to_a_host() -> None:
         ("./a/", f"{Path.cwd()}/a on the controller", "localhost"),
         ({"host": "localhost", "directory": "/a"}, "/a on the controller", "localhost"),
         (RESTIC, "restic repository /srv/restic", ""),
+        ({"repository": "/srv/restic"}, "restic repository /srv/restic on the controller", "localhost"),
         ({**RESTIC, "host": "localhost"}, "restic repository /srv/restic on the controller", "localhost"),
         ({**RESTIC, "repository": "sftp:me@store:/a"}, "restic repository sftp:me@store:/a", ""),
         ({**RESTIC, "repository": "", "repository_file": "/etc/r"}, "restic repository of /etc/r", ""),
@@ -94,7 +96,11 @@ def test_options_of_a_place() -> None:
         ([{**STORE, "keep_last": -1}], "keep_last is -1"),
         ([STORE] * 2, "/srv/a on store is named twice"),
         ([{**RESTIC, "recipients": [RECIPIENT]}], "a restic repository has no recipients"),
-        ([{**RESTIC, "password": ""}], "its password is not set"),
+        ([{**RESTIC, "password": "", "host": "store"}], "swarm_backup_password stays on the controller"),
+        ([{"password": "hush"}], "its repository is not set"),
+        ([{**RESTIC, "encrypt": False}], "a restic repository has no encrypt"),
+        ([{**STORE, "encrypt": "never"}], "encrypt is 'never'"),
+        ([{**STORE, "encrypt": "no", "recipients": [RECIPIENT]}], "it has recipients, but encrypt is false"),
         ([{**RESTIC, "password_file": "/p"}], "in more than one way: password, password_file"),
         ([{**RESTIC, "environment": {"RESTIC_REPOSITORY": "/b"}}], "more than one way: repository, RESTIC_REPOSITORY"),
         ([{**RESTIC, "repository": "rest:https://me:hush@store/a"}], "contains a password.*repository_file"),

@@ -30,8 +30,8 @@ def test_the_newest_archive_is_copied_to_all_places() -> None:
     report = copy_archive.report(dataclasses.replace(asked, task_results=task_results))
     assert report.lines == ["copied to /copies on the controller", f"FAILED: {report.problems[0]}"]
     assert [(copy.to, copy.path) for copy in report.steps["m1"]] == [
-        ("controller", "/copies/a"),
-        ("host", "/more/a"),
+        ("controller", "/copies/a.age"),
+        ("host", "/more/a.age"),
     ]
     assert report.problems[0].startswith("Could not copy a to /more on m1: timed out. It is kept as /srv/a on m1; ")
 

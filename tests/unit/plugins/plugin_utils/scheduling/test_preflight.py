@@ -16,6 +16,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
+INVENTORY = {"groups": {"all": ["m1", "nas", "w1"], "swarm_workers": ["w1"]}, "swarm_backup_password": "s3cret"}
+
 
 def render(value):
     if "{{" in str(value):
@@ -24,7 +26,7 @@ def render(value):
 
 
 def settings(role, extra_vars=None, **variables):
-    known = {"inventory_hostname": "m1", **variables, **(extra_vars or {})}
+    known = {"inventory_hostname": "m1", **INVENTORY, **variables, **(extra_vars or {})}
     return Settings(known, render, (role,) if role else (), extra_vars or {})
 
 
@@ -53,6 +55,9 @@ def test_the_defaults_pass_and_unused_secrets_are_not_read(role):
         ("backup", {"swarm_heartbeat_url": "s3cret"}, "not an http or https URL"),
         ("backup", {"swarm_copies": "s3cret{{ x }}"}, "Could not read swarm_copies"),
         ("backup", {"swarm_copies": ["/srv"], "swarm_escrow_program": "~/gone"}, "gone"),
+        ("backup", {"swarm_copies": ["/srv"], "swarm_backup_password": ""}, "swarm_backup_password is not set"),
+        ("backup", {"swarm_copies": ["/srv"], "swarm_backup_password": "s3cret{{ x }}"}, "read swarm_backup_password"),
+        ("backup", {"swarm_copies": [{"host": "w1", "directory": "/srv", "encrypt": False}]}, "w1 is a worker"),
         ("backup_data", {}, "swarm_data_repository: it is not set"),
         ("backup_data", {"swarm_data_repository": "~/restic/data"}, "cannot write in"),
         ("backup_data", {"swarm_data_repository": "~/data", "swarm_data_copies": ["~/data"]}, "entry 1"),

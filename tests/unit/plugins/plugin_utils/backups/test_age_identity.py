@@ -6,12 +6,11 @@
 from __future__ import annotations
 
 import subprocess
-from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.action.swarm_archive_copy import decrypt_archive
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.encryption import decrypt_with_identity
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
 pytestmark = needs("age", "age-keygen")
@@ -31,7 +30,9 @@ def identity(tmp_path):
 
 
 def decrypted(identity):
-    return Path(decrypt_archive(str(identity.with_name("swarm.tar.gz.age")), str(identity))).read_bytes()
+    plain = identity.with_name("swarm.tar.gz")
+    decrypt_with_identity(identity.with_name("swarm.tar.gz.age"), plain, str(identity))
+    return plain.read_bytes()
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The encrypted and decrypted forms of archives that pass through the controller. A role makes each of them once."""
+
+from __future__ import annotations
+
+import hashlib
+from pathlib import Path
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, plain_name
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.password_record import salt_of
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.module_utils.host.files import translate_os_errors
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import encryption
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
+    create_temporary_directory,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import backup_password
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+
+
+def checksum_of(path: Path) -> str:
+    """Return the SHA-256 of a file of the controller. Raises SwarmError."""
+    with translate_os_errors(f"read {path.name}"), path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()
+
+
+def encrypt_archive(archive: Path, expected: str, settings: Settings) -> Path:
+    """Encrypt an archive with swarm_backup_password, if it has the expected SHA-256. Raises SwarmError."""
+    checksum = checksum_of(archive)
+    if expected and expected.lower() != checksum:
+        raise CopyFailed(f"copy {archive}", f"its SHA-256 is {checksum}, not {expected}", "Make a new backup")
+    target = _folder(checksum, settings) / f"{archive.name}{ENCRYPTED}"
+    if not target.exists():
+        encryption.encrypt(archive, target, backup_password(settings))
+    return target
+
+
+def decrypt_archive(archive: Path, identity: str, settings: Settings) -> Path:
+    """Decrypt an archive with a known password, or with the identity if it is for recipients. Raises SwarmError."""
+    checksum = checksum_of(archive)
+    if not salt_of(archive):
+        target = Path(create_temporary_directory(), plain_name(archive.name))
+        encryption.decrypt_with_identity(archive, target, identity)
+        return target
+    target = _folder(checksum, settings) / plain_name(archive.name)
+    if not target.exists():
+        encryption.decrypt(archive, target, encryption.known_passwords(settings))
+    return target
+
+
+def _folder(checksum: str, settings: Settings) -> Path:
+    """Return the folder for what is made of a file. A later role of the play gets another: it may have another password."""
+    return Path(create_temporary_directory(f"{checksum}-{settings.run}" if settings.run else ""))

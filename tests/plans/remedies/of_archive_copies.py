@@ -13,13 +13,29 @@ from cases import RED
 from interpreter import Run
 from simulated_site import Site
 
-from remedies.listing import no_remedy, remedy
+from remedies.listing import no_remedy, remedy, tested_by
 
 COPY = "plugin_utils/plans/copy_archive.py"
 VERIFY = "plugin_utils/plans/verify_backup.py"
 COPIES = "plugin_utils/backups/copies.py"
 
 no_remedy("what was attempted, for refusals that name a key of an entry", COPIES, "use swarm_copies")
+no_remedy("likewise", "plugin_utils/backups/shared_repository.py", "use swarm_copies")
+WITH_RESTIC = (
+    "tests/playbooks/test_encrypted_archives.py::test_only_the_controller_opens_a_repository_without_a_password"
+)
+tested_by(WITH_RESTIC, COPIES, "swarm_backup_password stays on the controller")
+tested_by(WITH_RESTIC, "plugin_utils/backups/shared_repository.py", "Remove host and swarm_archive_on")
+tested_by(
+    "tests/playbooks/test_encrypted_archives.py::test_an_archive_for_recipients_needs_no_password",
+    "plugin_utils/backups/encryption.py",
+    "swarm_archive_age_identity",
+)
+tested_by(
+    "tests/playbooks/test_encrypted_archives.py::test_an_operation_with_a_backup_refuses_first_and_can_go_on_without_copies",
+    "plugin_utils/backups/protection.py",
+    "To go on without off-site archives",
+)
 
 
 def with_manager(user):

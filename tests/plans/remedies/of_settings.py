@@ -38,7 +38,8 @@ tested_by(
     "Use swarm_escrow_program instead",
 )
 no_remedy("a list of names", f"{SETTINGS}/module_options.py", " bring_back ")
-no_remedy("a list of names", f"{SETTINGS}/resolver.py", "swarm_archive_restic swarm_copies")
+no_remedy("a list of names", f"{SETTINGS}/resolver.py", "swarm_archive_restic swarm_backup_former_passwords")
+no_remedy("what was attempted", f"{SETTINGS}/resolver.py", "use swarm_archive_restic")
 no_remedy("a list of names", f"{SETTINGS}/specs.py", "ansible_host health_reboot_command")
 no_remedy(
     "a list of names",

@@ -169,10 +169,11 @@ def test_a_backup_is_one_line(made: dict[str, Any], line: str) -> None:
 def test_archives_that_were_left_alone_are_named_and_fail_nothing() -> None:
     made = {"m2": {**MADE, "other_series": {"last8-hourly24": 31}}}
     answer = told(fleet(), made, copies=[{"other_series": {"unrecorded": 20}}], swarm_copies=["/srv/b"])
-    dummy, manager, copies, remedy = answer.lines
+    dummy, manager, copies, remedy, needs = answer.lines
     assert manager.startswith("/srv on m2: ") and "last8-hourly24: 31" in manager
     assert copies.startswith("/srv/b on the controller: ") and "unrecorded: 20" in copies
     assert "swarm_prune_all_series=true" in remedy and not answer.failures
+    assert needs.startswith("A restore from /srv/b on the controller needs swarm_backup_password")
 
 
 def test_a_copy_that_failed_is_a_failure_that_names_the_archive_and_is_not_made_by_another_backup() -> None:
@@ -186,7 +187,7 @@ def test_a_copy_that_failed_is_a_failure_that_names_the_archive_and_is_not_made_
     assert "It is kept as /srv/a.tar.gz on m2" in line
     assert answer.stats
     assert (answer.stats.good, answer.stats.retry) == (False, [])
-    assert answer.stats.swarms[0].collected == "/srv/b/a.tar.gz"
+    assert answer.stats.swarms[0].collected == "/srv/b/a.tar.gz.age"
     (file,) = answer.metrics
     assert 'target="/srv/a on w1"} 0' in file.text
 

@@ -7,8 +7,8 @@
 The `restore` playbook, on a new lab each time: all three managers of an autolocked swarm are lost, a worker survives,
 and three managers and a second worker are fresh hosts. In every third round the surviving worker cannot reach a manager
 until the restore has begun to wait for it. A round fails unless the playbook succeeds, all five nodes are ready, the
-worker has kept its node ID, and the objects, root CA and join tokens are the same as before. It also fails if the wait
-for nodes runs into its limit.
+worker has kept its node ID, the objects and root CA are the same as before, and the join tokens are new. It also fails if
+the wait for nodes runs into its limit.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from threading import Event
 
 from common import Bench, Row, Trials, playbook, tasks_of
 from helpers.backup import fill, is_healthy, node_id, nodes, repeated
-from helpers.restore import identity, managers
+from helpers.restore import identity, managers, with_new_tokens
 
 from quorate_lab import Lab
 
@@ -96,7 +96,7 @@ def restore(lab: Lab, directory: Path, *, late: bool) -> Row:
             "managers": managers(manager) == set(FRESH),
             "node ID of the worker": node_id(lab.host("w1")) == worker_id,
             "wait ended before its limit": waited < WAIT_LIMIT,
-            "identity": identity(manager) == before,
+            "identity": identity(manager) == with_new_tokens(before),
         }
         failed = not all(checks.values())
         if failed:

@@ -11,7 +11,7 @@ short_description: Restore a swarm from an archive
 version_added: 0.1.0
 description:
   - Makes this host the only manager of the archived swarm, with its services, networks, secrets and configs, its cluster
-    ID, certificate authority, join tokens and unlock key. Other nodes can then join or reconnect.
+    ID, certificate authority and unlock key. Other nodes can then reconnect, or join with the new join tokens.
   - Verifies the archive completely, checks this host, and probes the other archived managers before it changes anything.
     A refusal lists all obstacles that it found.
   - If anything fails, the module rolls back and restarts the engine (see O(dead_man_timeout)).
@@ -99,6 +99,28 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  rotate_join_tokens:
+    description:
+      - Replace both join tokens before the manager admits a join, because the archived ones may have been revoked since.
+    type: bool
+    default: true
+    version_added: 2.0.0
+  remove_nodes:
+    description:
+      - IDs of archived nodes to remove. Their certificates are refused from the start. RV(nodes) has the IDs, also in check mode.
+      - A replicated service with local data on such a node stays parked, unless O(allow_empty_volumes) is set.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
+  replaced_nodes:
+    description:
+      - IDs of archived nodes that other hosts will replace. Their certificates are refused from the start, but their entries
+        stay, with the labels for those hosts.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
   hostnames:
     description:
       - New host names for the nodes that hosts of other names replace, by node ID. Constraints on C(node.hostname) are changed
@@ -176,11 +198,23 @@ point:
     summary: {description: The same as lines of text., type: list, elements: str}
 revoked_join_tokens:
   description:
-    - The roles, V(manager) and V(worker), whose revoked join token becomes valid again.
+    - The roles, V(manager) and V(worker), whose revoked join token becomes valid again. Empty with O(rotate_join_tokens).
     - Only rotations that the archive's log or the running manager of this host records are known.
   returned: success
   type: list
   elements: str
+nodes:
+  description: The nodes of the archive at the restored point in time, with those of O(remove_nodes).
+  returned: success
+  type: list
+  elements: dict
+  version_added: 2.0.0
+  contains:
+    id: {description: Node ID., type: str}
+    hostname: {description: Host name., type: str}
+    role: {description: V(manager) or V(worker)., type: str}
+    address: {description: IP address., type: str}
+    data: {description: The volumes and bind mounts that services have on this node., type: list, elements: str}
 guarded_mounts:
   description: For the source of each mount in the archive, whether parking keeps all its tasks from starting without the data.
   returned: success
@@ -279,6 +313,9 @@ ARGUMENTS: dict[str, t.Any] = {
     **ADDRESS_OPTIONS,
     "move_address": {"type": "bool", "default": False},
     "lost_nodes": {"type": "list", "elements": "str", "default": []},
+    "rotate_join_tokens": {"type": "bool", "default": True, "no_log": False},
+    "remove_nodes": {"type": "list", "elements": "str", "default": []},
+    "replaced_nodes": {"type": "list", "elements": "str", "default": []},
     "hostnames": {"type": "dict", "default": {}},
 }
 

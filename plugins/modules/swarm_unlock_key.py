@@ -31,7 +31,7 @@ attributes:
   idempotent:
     support: partial
     details:
-      - Not with O(rotate=always), which rotates the key each time.
+      - Not with O(rotate=always), which rotates the key each time, or with O(raft_key=replace).
 options:
   autolock:
     description: Whether managers have to be unlocked after a start. Unchanged by default.
@@ -67,7 +67,7 @@ options:
   escrow_cluster_id:
     description:
       - Cluster ID under which the keys are stored in the escrow. With it, a change is refused unless the escrow is usable.
-      - By default, a task with O(autolock), O(rotate) or O(keep_key_file) uses a configured escrow with the ID of this
+      - By default, a task with O(autolock), O(rotate), O(raft_key) or O(keep_key_file) uses a configured escrow with the ID of this
         manager's swarm, and fails if that escrow is unusable. An empty string switches this off.
   keep_key_file:
     description:
@@ -77,6 +77,21 @@ options:
         also have the current key.
       - By default neither is done.
     type: bool
+  raft_key:
+    description:
+      - A step in replacing the keys that encrypt the raft store of each manager. P(quorate.swarm.renew_trust#role) takes all steps.
+      - V(prepare) copies this manager's key file, so that M(quorate.swarm.swarm_unlock) can recover an unlock key that
+        a power failure loses. Without autolock, the copy is not encrypted either. O(keep_key_file=false) removes it.
+      - V(replace) also switches autolock for a moment, which makes every manager replace its raft key. With autolock,
+        this creates an unlock key that the former raft keys reveal. Rotate it once every manager has its new raft key.
+    type: str
+    choices: [prepare, replace]
+    version_added: 2.0.0
+  former_raft_key:
+    description:
+      - An earlier RV(key_file.raft_key) of this manager. RV(key_file.proven) then also requires that this key has been replaced.
+    type: str
+    version_added: 2.0.0
   return_key:
     description: Return the key as RV(unlock_key). Requires C(no_log=true) on the task.
     type: bool
@@ -112,7 +127,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 change:
-  description: The change made, or planned in check mode. One of V(none), V(enable), V(disable) or V(rotate).
+  description: The change made, or planned in check mode. One of V(none), V(enable), V(disable), V(rotate) or V(replace_raft_key).
   returned: success
   type: str
 autolock: {description: "Whether autolock is on now. Check mode reports the unchanged setting.", returned: success, type: bool}
@@ -145,6 +160,10 @@ key_file:
     proven:
       description: It opens with the current key and with none of O(unlock_keys); with autolock off, it is not encrypted.
       type: bool
+    raft_key:
+      description: Fingerprint of the key of this manager's raft store. Null while it is being replaced, or cannot be read.
+      type: str
+      version_added: 2.0.0
 cluster_id: {description: ID of the swarm., returned: success, type: str}
 node_id: {description: ID of this manager., returned: success, type: str}
 unreachable_managers:
@@ -180,6 +199,8 @@ ARGUMENTS: dict[str, t.Any] = {
     "wait_timeout": {"type": "int", "default": 30},
     "current_fingerprint": {"type": "str"},
     "keep_key_file": {"type": "bool", "no_log": False},
+    "raft_key": {"type": "str", "choices": ["prepare", "replace"], "no_log": False},
+    "former_raft_key": {"type": "str", "no_log": False},
     "return_key": {"type": "bool", "default": False, "no_log": False},
 }
 
@@ -191,7 +212,7 @@ def change(host: Host) -> UnlockKeyResult:
     result, key = manage_unlock_key(host)
     if returns_key:
         result.unlock_key = key
-    elif result.change in ("enable", "rotate") and not host.check:
+    elif result.change != "none" and result.autolock and not host.check:
         host.warn(
             f"The new unlock key {result.unlock_key_fingerprint} was neither stored in an escrow nor returned. "
             "Store it before a manager restarts: docker swarm unlock-key"

@@ -259,7 +259,6 @@ class Restore(Operation):
     )
     roles = ("restore/tasks/on_host.yml", "swarm/tasks/join.yml", "swarm/tasks/bring_nodes_back.yml")
     unreached: ClassVar[dict[str, str]] = {
-        "step: park services": "no service has local data",
         "step: start": "it is started outside the swarm, because there is nobody else in it",
         "task: Remove the node entries of lost managers": "nobody has more managers than come back",
         "task: Apply the labels and availability of a removed node": "only with a list of former nodes",
@@ -302,8 +301,11 @@ class Restore(Operation):
         }
 
     def missing(self, scene: Scene) -> list[str]:
-        cluster = str(ask(scene.manager(), "GET", "/swarm")["ID"])
+        swarm = ask(scene.manager(), "GET", "/swarm")
+        cluster = str(swarm["ID"])
         found = [*lost_of_nodes(scene), *changed_settings(scene)]
+        if scene.archived_tokens.intersection(swarm["JoinTokens"].values()):
+            found.append("a join token of the archive is valid")
         return (
             found
             if cluster == scene.archived_cluster

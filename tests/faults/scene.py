@@ -73,6 +73,7 @@ class Scene:
         self.archive: Path | None = None
         self.archived: dict[str, int] = {}
         self.archived_host = self.archived_cluster = self.archived_key = ""
+        self.archived_tokens: set[str] = set()
         self.archived_nodes: NodeSpecs = {}
         self.nodes: NodeSpecs = {}
         self.writer = Writer([])
@@ -134,6 +135,7 @@ class Scene:
         (self.archive,) = directory.glob("*.tar.gz*")
         (self.archived_host,) = [host.name for host in self.hosts if archives(host)]
         self.archived_cluster = str(ask(self.hosts[0], "GET", "/swarm")["ID"])
+        self.archived_tokens = set(ask(self.hosts[0], "GET", "/swarm")["JoinTokens"].values())
         self.archived_key = self.key
         assert run.rc == 0, run.readable()[-3000:]
 

@@ -14,7 +14,7 @@ from helpers.backup import ask, nodes
 from helpers.data import PASSWORD, replace_all_hosts
 from helpers.databases import LABEL, Writer, recipe_labels
 from helpers.new_user import run_as_new_user
-from helpers.restore import identity, managers
+from helpers.restore import identity, managers, with_new_tokens
 from helpers.s3 import s3_server
 from helpers.sheet import follow, new_controller
 
@@ -54,7 +54,7 @@ def test_the_sheet_restores_an_autolocked_swarm_and_postgresql_from_the_second_c
         m1, container = lab.host("m1"), service.container()
         assert (container.host.name, container.assert_sound(commits).identity) == ("w1", origin)
         assert service.empty_starts() == []
-        assert (identity(m1), managers(m1), nodes(m1)["w1"]) == (before, {"m1", "m2", "m3"}, "ready")
+        assert (identity(m1), managers(m1), nodes(m1)["w1"]) == (with_new_tokens(before), {"m1", "m2", "m3"}, "ready")
         assert ask(m1, "GET", "/swarm/unlockkey")["UnlockKey"] == key
 
 
@@ -76,4 +76,4 @@ def test_the_sheet_restores_the_only_node_at_its_old_address_from_a_copy_of_arch
 
         credentials = {f"archives2_{name.lower()}": value for name, value in bucket.environment.items()}
         follow(sheet, new, new_controller(lab, new), {"archives2_password": PASSWORD, **credentials})
-        assert (identity(lab.host("m1")), nodes(lab.host("m1"))) == (before, {"m1": "leader"})
+        assert (identity(lab.host("m1")), nodes(lab.host("m1"))) == (with_new_tokens(before), {"m1": "leader"})

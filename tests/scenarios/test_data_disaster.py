@@ -18,7 +18,7 @@ from helpers.backup import ask, create_service, nodes
 from helpers.data import PASSWORD, Repository, programs_of, replace_all_hosts, typed, volumes, wrapped
 from helpers.databases import LABEL, Service, Writer, recipe_labels
 from helpers.escrow import Escrow
-from helpers.restore import identity, managers
+from helpers.restore import identity, managers, with_new_tokens
 from helpers.runner import Runner, RunPlaybook
 from helpers.s3 import s3_server
 
@@ -97,7 +97,7 @@ def test_five_hosts_are_lost(lab_factory: LabFactory, playbook: RunPlaybook, tmp
         m1 = lab.host("m1")
         assert_is_back(pinned, on="w1", origin=origins["pinned"], commits=commits["pinned"])
         assert_is_back(unpinned, on="w2", origin=origins["unpinned"], commits=commits["unpinned"])
-        assert identity(m1) == before
+        assert identity(m1) == with_new_tokens(before)
         assert managers(m1) == {"m1", "m2", "m3"}
         assert len(ask(m1, "GET", "/nodes")) == 5
         assert (nodes(m1)["w1"], nodes(m1)["w2"]) == ("ready", "ready")
@@ -167,7 +167,7 @@ def test_the_only_host_is_lost(
 
         for service, origin, acknowledged in zip(services, origins, commits, strict=True):
             assert_is_back(service, on="m7", origin=origin, commits=acknowledged)
-        assert identity(lab.host("m7")) == before
+        assert identity(lab.host("m7")) == with_new_tokens(before)
         assert nodes(lab.host("m7")) == {"m7": "leader"}
 
 

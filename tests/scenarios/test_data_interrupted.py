@@ -22,7 +22,7 @@ from helpers.backup import meanwhile, modules, nodes, traces
 from helpers.data import Point, Repository, failure_of, paused, programs_of, replace_all_hosts, typed, volumes, wrapped
 from helpers.databases import LABEL, Writer, assert_sound_copy, recipe_labels
 from helpers.interruption import interruption
-from helpers.restore import identity, local
+from helpers.restore import identity, local, with_new_tokens
 from helpers.runner import AnsibleRun, RunPlaybook, kill_ansible
 
 from quorate_lab import Host, Lab
@@ -245,7 +245,7 @@ def test_a_killed_restore_continues(lab_factory: LabFactory, playbook: RunPlaybo
         assert service.empty_starts() == []
         assert (volumes(m1), volumes(w1)) == ([], ["db-data"])
         assert nodes(m1) == {"m1": "leader", "w1": "ready"}
-        assert identity(m1) == before
+        assert identity(m1) == with_new_tokens(before)
 
 
 def test_a_transfer_over_a_password_login_ends_with_its_controller(lab_factory, engine, playbook, tmp_path):

@@ -29,7 +29,7 @@ from conftest import LabFactory
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from helpers.backup import create_service, fill, meanwhile, modules, node_id, nodes, repeated
-from helpers.restore import fetch, give, identity, leftovers, pack, unpack, with_file
+from helpers.restore import fetch, give, identity, leftovers, pack, unpack, with_file, with_new_tokens
 from helpers.runner import RunModule, RunPlaybook, collections_path
 
 from quorate_lab import Host, Lab
@@ -319,7 +319,7 @@ def test_restore_of_an_archive_with_an_expired_certificate(scene: Scene, module:
     result = module(lab, "m1", "swarm_restore", archive=archive, unlock_key=scene.key)
     assert not result.get("failed"), result
     assert (result["node_id"], result["difference"]) == (node, {})
-    assert identity(fresh) == scene.identity
+    assert identity(fresh) == with_new_tokens(scene.identity)
     created, reissued = result["manifest"]["created"], result["certificate_reissued"]
     assert reissued["expired"] < created < reissued["expires"]
     assert leftovers(fresh) == []

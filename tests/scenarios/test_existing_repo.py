@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import archives, ask, changes, manifest_of
-from helpers.restore import engine_off, engine_on, identity, managers
+from helpers.restore import engine_off, engine_on, identity, managers, with_new_tokens
 from helpers.runner import STATS, AnsibleRun, RunPlaybook, collections_path
 
 from quorate_lab import Host, Lab
@@ -283,7 +283,7 @@ def test_restore_where_all_engines_are_down(
         "restore_confirmed": True,
     }
     playbook(lab, "playbooks/restore.yml", variables, project=project, inventory=places)
-    assert identity(host) == before
+    assert identity(host) == with_new_tokens(before)
     wait_until(lambda: managers(host) == set(DATA_ROOTS), timeout=60, what="all managers")
     for name, (dummy, root) in DATA_ROOTS.items():
         assert len(lab.hosts[name].run(f"ls -d {root}/swarm.quarantine-*").stdout.split()) == 1

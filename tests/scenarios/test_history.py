@@ -81,7 +81,7 @@ def test_changes_are_listed_and_the_swarm_returns_to_before_one(
     came_back = drill["boot"]["inventory"]
     assert [[entry["name"] for entry in came_back[kind]] for kind in ("services", "secrets")] == [["web"], ["password"]]
     manager.docker("swarm", "join-token", "--rotate", "worker")
-    restored = module(lab, "m1", "swarm_restore", replace_state=True, **options)
+    restored = module(lab, "m1", "swarm_restore", replace_state=True, rotate_join_tokens=False, **options)
     assert restored["difference"] == {}
     assert restored["revoked_join_tokens"] == ["worker"]
     assert manager.docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}") == "web 2/2"

@@ -27,7 +27,18 @@ from helpers.backup import (
 )
 from helpers.data import failure_of
 from helpers.escrow import KEYS, Escrow, fitting_keys
-from helpers.restore import engine_off, engine_on, fetch, give, identity, knows_of_loss, local, managers, unlock
+from helpers.restore import (
+    engine_off,
+    engine_on,
+    fetch,
+    give,
+    identity,
+    knows_of_loss,
+    local,
+    managers,
+    unlock,
+    with_new_tokens,
+)
 from helpers.runner import ACTIONS
 
 from quorate_lab.process import wait_until
@@ -211,7 +222,7 @@ def test_restore(lab, play, tmp_path):
     for host in (new, spare):
         give(archive, host, "swarm-archive.tar.gz")
     play([move], vault_swarm_unlock_key=key)
-    assert (identity(new), local(new)["NodeAddr"]) == (before, new.address)
+    assert (identity(new), local(new)["NodeAddr"]) == (with_new_tokens(before), new.address)
     assert local(spare)["LocalNodeState"] == "inactive"
 
     engine_off(new)
@@ -219,6 +230,7 @@ def test_restore(lab, play, tmp_path):
     engine_on(new)
     unlock(new, key)
     wait_until_healthy(new)
+    before = identity(new)
     new.docker("service", "rm", "web")
     play([replace], vault_swarm_unlock_key=key)
-    assert identity(new) == before
+    assert identity(new) == with_new_tokens(before)

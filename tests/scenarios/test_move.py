@@ -27,6 +27,7 @@ from helpers.restore import (
     snapshot,
     switch,
     unlock,
+    with_new_tokens,
 )
 from helpers.runner import AnsibleRun, RunPlaybook, kill_ansible
 
@@ -205,7 +206,7 @@ def test_no_trace_of_the_old_address(restored: Site) -> None:
 
 
 def test_swarm_is_the_archived_one(restored: Site) -> None:
-    assert identity(restored.lab.host("n1")) == restored.before
+    assert identity(restored.lab.host("n1")) == with_new_tokens(restored.before)
     assert leftovers(restored.lab.host("n1")) == []
 
 

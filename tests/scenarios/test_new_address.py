@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import ask, changes, create_service, meanwhile, node_id, wait_until_healthy, write_inventory
-from helpers.restore import engine_off, engine_on, identity, knows_of_loss, local, managers, unlock
+from helpers.restore import engine_off, engine_on, identity, knows_of_loss, local, managers, unlock, with_new_tokens
 from helpers.runner import AnsibleRun, RunModule, RunPlaybook, kill_ansible
 
 from quorate_lab import Host, Lab
@@ -219,7 +219,7 @@ def test_a_manager_behind_nat(
             {"restore_host": "m1", "swarm_archive": str(archive), "restore_confirmed": True},
             inventory=inventory,
         )
-        assert (identity(m2), managers(m2)) == (before, {"m1", "m2"})
+        assert (identity(m2), managers(m2)) == (with_new_tokens(before), {"m1", "m2"})
         rejoin = {"rejoin_manager_host": "m1", "rejoin_manager_even_if_healthy": True, "rejoin_manager_confirmed": True}
         playbook(lab, "rejoin_manager", rejoin, inventory=inventory)
         assert ask(m2, "GET", f"/nodes/{node_id(m1)}")["ManagerStatus"]["Addr"] == f"{public}:2377"

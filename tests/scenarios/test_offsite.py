@@ -23,7 +23,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import archives, create_service, is_healthy, restore_needs, summary
-from helpers.restore import identity, local
+from helpers.restore import identity, local, with_new_tokens
 from helpers.runner import STATS, AnsibleRun, RunPlaybook, collections_path
 
 from quorate_lab import Host, Lab
@@ -326,7 +326,7 @@ def test_the_swarm_comes_back_from_a_copy(scene: Scene, playbook: RunPlaybook, p
     }
     run(scene, playbook, "restore", {"restore_host": "m1", "restore_confirmed": True, **places[place]})
     assert local(scene.manager)["LocalNodeState"] == "active"
-    assert identity(scene.manager) == before
+    assert identity(scene.manager) == with_new_tokens(before)
     assert left_on_the_way(scene.manager) == []
 
 

@@ -136,11 +136,14 @@ def test_restore_at_undoes_a_removal(lab_factory, playbook, tmp_path):
             return playbook(lab, "restore", {"swarm_unlock_keys": [lab.unlock_key]}, ["-e", typed], **options)
 
         dry = restore(late, check_rc=False).readable()
-        assert "AMBIGUOUS: service shop is kept" in dry and "a revoked manager join token" in dry
+        assert "AMBIGUOUS: service shop is kept" in dry and "a revoked manager join token" not in dry
+        kept = restore(late, "restore_rotate_join_tokens=false", check_rc=False).readable()
+        assert "a revoked manager join token" in kept
 
         report = restore(early, "restore_confirmed=true").told("Report the swarm's status")
         print("\n".join(report))
-        assert (names(manager), token(manager)) == ([["shop"], ["db-password"]], old_token)
+        assert names(manager) == [["shop"], ["db-password"]]
+        assert token(manager) != old_token
         assert "secrets: before 1, now 1: IDs equal" in report
         assert any(line.startswith("Point in time: raft log entry") for line in report)
         assert not any("AMBIGUOUS" in line for line in report)

@@ -9,7 +9,7 @@ import pytest
 from helpers import guests, services
 from helpers.backup import ask
 from helpers.data import Repository
-from helpers.restore import identity
+from helpers.restore import identity, with_new_tokens
 
 VOLUME = {"Type": "volume", "Source": "files", "Target": "/data"}
 #: The check command runs in a container of its own, which has to be confined too.
@@ -77,6 +77,6 @@ def test_backup_test_restore_and_restore(lab_factory, engine, runner, tmp_path):
         lab.rm("m1")
         host = lab.add("m1", address=host.address)
         guests.play(runner, lab, "restore", {**site, "swarm_recovery_point": "latest", "restore_confirmed": True})
-        assert identity(host) == swarm
+        assert identity(host) == with_new_tokens(swarm)
         assert in_shop(host, LISTING) == files
         assert_confined(host)

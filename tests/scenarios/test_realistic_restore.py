@@ -11,7 +11,7 @@ import re
 
 from helpers.backup import ask, wait_until_healthy
 from helpers.interruption import interruption
-from helpers.realistic import realistic_swarm
+from helpers.realistic import NEW_TOKENS, realistic_swarm
 from helpers.realistic_workloads import DATA_FILE
 
 from quorate_lab.process import wait_until
@@ -53,7 +53,7 @@ def test_all_managers_are_lost_and_restored(lab_factory, playbook, tmp_path):
 
         run = playbook(lab, "restore", restore, inventory=swarm.write_inventory(tmp_path / "inventory"))
 
-        swarm.check()
+        swarm.check(changed=NEW_TOKENS)
         assert "w2: db.1 will stay with its data (volume dbdata)" in run.stdout
         assert undisturbed <= containers(lab.host("w1"))
 
@@ -72,7 +72,7 @@ def test_a_restore_that_is_killed_while_services_are_parked_continues(lab_factor
         assert "quorate.swarm.parked" in ask(lab.host("m1"), "GET", "/services/db")["Spec"]["Labels"]
         playbook(lab, "restore", args=typed, inventory=inventory)
 
-        swarm.check()
+        swarm.check(changed=NEW_TOKENS)
 
 
 def test_tasks_whose_data_is_lost_stay_pending(lab_factory, playbook, tmp_path):
@@ -91,7 +91,12 @@ def test_tasks_whose_data_is_lost_stay_pending(lab_factory, playbook, tmp_path):
         assert "files.1 (bind mount /srv/files on m3) stays parked" in run.stdout
         assert "Still parked: db, files, ledger, shard." in run.stdout
         parked = [f"service/{name}" for name in ("db", "files", "ledger", "shard")]
-        swarm.check(stopped=["db", "files", "ledger"], gone=["data/shard.1"], ignore=[*parked, "running/shard"])
+        swarm.check(
+            changed=NEW_TOKENS,
+            stopped=["db", "files", "ledger"],
+            gone=["data/shard.1"],
+            ignore=[*parked, "running/shard"],
+        )
         assert swarm.host_of("shard.2") == "w1"
 
         worker = lab.host("w1")
@@ -103,7 +108,7 @@ def test_tasks_whose_data_is_lost_stay_pending(lab_factory, playbook, tmp_path):
         run = playbook(lab, "bring_nodes_back", args=["-e", "swarm_allow_empty_volumes=true"], inventory=inventory)
 
         assert "ledger.1 was released WITHOUT its data (volume ledgerdata on m2)" in run.stdout
-        swarm.check(lost_data=["files", "ledger", "shard.1"])
+        swarm.check(changed=NEW_TOKENS, lost_data=["files", "ledger", "shard.1"])
 
 
 def test_tasks_that_changed_after_the_backup_keep_their_current_data(lab_factory, playbook, tmp_path):
@@ -130,7 +135,7 @@ def test_tasks_that_changed_after_the_backup_keep_their_current_data(lab_factory
         run = playbook(lab, "restore", restore | keys, inventory=inventory)
 
         assert "w2: db.1 will stay with its data (volume dbdata)" in run.stdout
-        swarm.check(changed={"data/db": "newer"})
+        swarm.check(changed={**NEW_TOKENS, "data/db": "newer"})
 
 
 def test_a_release_by_a_newer_engine_restarts_no_task(lab_factory, playbook, tmp_path):

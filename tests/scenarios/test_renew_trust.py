@@ -34,6 +34,8 @@ from quorate_lab.process import wait_until
 
 #: The steps of a renewal, in their order: a run is killed before each of them.
 STEPS = (
+    "Make the managers replace their raft keys",
+    "Wait for the new raft key of every manager",
     "Rotate the unlock keys",
     "Change the unlock key, and store it in the escrow",
     "Mark the old keys as retired",
@@ -178,6 +180,7 @@ def test_a_renewal_that_is_killed_between_any_two_steps(
         env = interruption("kill_before", QUORATE_KILL_BEFORE=step)
         run = renew(lab, playbook, escrow, check_rc=False, env=env)
         assert run.rc == -signal.SIGKILL, run.readable()[-4000:]
+        assert all(escrow.opened_by(lab.hosts[name]) for name in ("m1", "m2", "m3")), step
     run = renew(lab, playbook, escrow)
     after = trust(manager)
     assert not set(before) & set(after)

@@ -17,7 +17,7 @@ from helpers.ad_hoc import ad_hoc_plays
 from helpers.backup import LARGE_CONFIG, archives, ask, engine_started, nodes
 from helpers.damage import Application, config_names, create_config, keys, state
 from helpers.manual import DOCS, code_blocks
-from helpers.restore import engine_off, engine_on, entries, local, switch, unlock
+from helpers.restore import engine_off, engine_on, entries, local, switch, unlock, with_new_tokens
 from helpers.runner import STATS, Runner
 
 from quorate_lab.process import wait_until
@@ -323,6 +323,7 @@ def test_a_lost_rotation_brings_the_earlier_unlock_key_back(lab_factory, playboo
         engine_off(m1)
         engine_on(m1)
         unlock(m1, lab.unlock_key)
+        application.identity = with_new_tokens(application.identity)
         application.check()
 
 

@@ -28,6 +28,7 @@ from helpers.restore import (
     switch,
     unlock,
     unlock_key_digest,
+    with_new_tokens,
 )
 from helpers.runner import AnsibleRun, RunModule, RunPlaybook
 
@@ -223,7 +224,7 @@ def test_check_mode_changes_nothing(loss: Loss, playbook: RunPlaybook) -> None:
 
 def test_everything_is_back(restored: Loss) -> None:
     """The IDs of services, networks, secrets and configs, of the cluster, its root CA and its join tokens."""
-    assert identity(restored.manager) == restored.before
+    assert identity(restored.manager) == with_new_tokens(restored.before)
     assert unlock_key_digest(restored.manager) == restored.key_digest
     assert (leftovers(restored.manager), switch(restored.manager)) == ([], "")
 
@@ -322,7 +323,7 @@ def test_tar_file_made_by_hand(lab_factory: LabFactory, module: RunModule, *, au
         result = module(lab, "m2", "swarm_restore", allow_missing_manifest=True, **options)
         assert not result.get("failed"), result
         assert (result["manifest"], result["quarantine"], result["autolock"]) == ({}, None, autolock)
-        assert identity(fresh) == before
+        assert identity(fresh) == with_new_tokens(before)
         assert unlock_key_digest(fresh) == key_digest
         assert (leftovers(fresh), switch(fresh)) == ([], "")
 
@@ -364,7 +365,7 @@ def test_old_managers_that_are_reachable(
     run: AnsibleRun = playbook(lab, tmp_path / "theirs.yml", variables)
 
     assert "verified as stopped or outside this swarm: m1, m3" in run.readable()
-    assert identity(m2) == before
+    assert identity(m2) == with_new_tokens(before)
     for host in hosts:
         assert managers(host) == {"m1", "m2", "m3"}
         assert ask(host, "GET", "/swarm")["ID"] == before["cluster ID"]

@@ -36,6 +36,7 @@ from helpers.restore import (
     unpack,
     with_file,
     with_manifest,
+    with_new_tokens,
 )
 from helpers.runner import RunModule
 
@@ -195,7 +196,7 @@ def test_older_archive_replaces_a_healthy_swarm(scene: Scene, module: RunModule)
     assert result["node_id"] == scene.node
     assert result["difference"] == {}
     restored = identity(scene.host)
-    assert restored == {**scene.identity, "configs": []}
+    assert restored == {**with_new_tokens(scene.identity), "configs": []}
     assert [config["name"] for config in scene.identity["configs"]] == ["after-the-backup"]
     quarantine = Path(result["quarantine"])
     assert leftovers(scene.host) == [quarantine.name]

@@ -15,7 +15,7 @@ import pytest
 from conftest import LabFactory
 from helpers.backup import ask, fill, wait_until_healthy
 from helpers.escrow import Escrow
-from helpers.restore import identity, knows_of_loss, managers, unlock_key_digest
+from helpers.restore import identity, knows_of_loss, managers, unlock_key_digest, with_new_tokens
 from helpers.runner import AnsibleRun, RunPlaybook
 
 from quorate_lab import Lab
@@ -114,5 +114,5 @@ def test_restore_on_blank_managers(site: WrappingSite) -> None:
     restored = site.lab.host("m3")
     wait_until_healthy(restored)
     assert managers(restored) == set(GROUPS["control"])
-    assert identity(restored) == site.original
+    assert identity(restored) == with_new_tokens(site.original)
     assert all(site.escrow.opened_by(site.lab.host(name)) for name in GROUPS["control"])

@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import
 from ansible_collections.quorate.swarm.plugins.module_utils.file_names import SNAPSHOTS
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.revocation import EXPELLED, Revocation
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.comparison import StoreRelation
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import ClusterObject, StoreObject
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.seal import RaftKeys
@@ -82,14 +83,14 @@ def _subject_of(directory: Path, attribute: x509.ObjectIdentifier) -> str:
     return str(certificate.subject.get_attributes_for_oid(attribute)[0].value)
 
 
-def node_key_pem(unlock_key: str = "") -> bytes:
+def node_key_pem(unlock_key: str = "", raft_key: bytes = b"D" * 32) -> bytes:
     """Content of swarm-node.key, sealed under the unlock key when there is one."""
     key = node_keys.parse_unlock_key(unlock_key) if unlock_key else b""
     encryption: Any = serialization.BestAvailableEncryption(key) if key else serialization.NoEncryption()
     pem = _KEY.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, encryption)
-    record = b"\x12\x20" + b"D" * 32
+    record = b"\x12\x20" + raft_key
     if key:
-        box = SecretBox(key).encrypt(b"D" * 32, bytes(24))
+        box = SecretBox(key).encrypt(raft_key, bytes(24))
         record = b"\x08\x01\x12\x30" + box.ciphertext + b"\x1a\x18" + box.nonce
     headers = b"kek-version: 18\nraft-dek: " + base64.b64encode(record) + b"\n\n"
     return pem.replace(b"KEY-----\n", b"KEY-----\n" + headers, 1)
@@ -109,6 +110,7 @@ def store_of(*, managers: int, leader: str, unlock_key: str) -> dict[str, Any]:
         "commit": 40,
         "last": 40,
         "unlock_key": unlock_key,
+        "join_token": JOIN_TOKEN,
         "heartbeat": HEARTBEAT,
         "raft": dict(RAFT_OPTIONS),
         "labels": {},
@@ -173,6 +175,17 @@ def raft_likeness(directory: Path, original: Path, dummy: RaftKeys) -> StoreRela
     return StoreRelation.SAME if stores[0] == stores[1] else StoreRelation.DIFFERENT
 
 
+def raft_revocation(revocation: Revocation, directory: Path, dummy: RaftKeys) -> None:
+    """Take the place of Revocation.write."""
+    store = json.loads((directory / WAL).read_text())
+    if revocation.join_tokens:
+        store["join_token"] += "-rotated"
+    for node in store["nodes"]:
+        if node["ID"] in revocation.removed:
+            node["Spec"]["Labels"] = {EXPELLED: "1"}
+    (directory / WAL).write_text(json.dumps(store))
+
+
 def raft_contents(directory: Path, dummy: RaftKeys) -> RaftContents:
     """Take the place of store.contents."""
     store = json.loads((directory / WAL).read_text())
@@ -183,6 +196,7 @@ def raft_contents(directory: Path, dummy: RaftKeys) -> RaftContents:
         unlock_keys=(node_keys.parse_unlock_key(store["unlock_key"]),) if store["unlock_key"] else (),
         fips=False,
         force_rotate=store["force_rotate"],
+        join_tokens=dict.fromkeys(("worker", "manager"), store["join_token"]),
     )
     objects = [StoreObject("clusters", _subject_of(directory, NameOID.ORGANIZATION_NAME), "default", 1, {}, cluster)]
     members: list[RaftMember] = []
@@ -247,6 +261,8 @@ class FakeHost:
         covered: Whether something empty lies over its state directory.
         outside: Whether its engine found nothing in its state directory when it started.
         follows: Whether its key file follows when the unlock key is changed.
+        enabled_key: The unlock key that its swarm gets when autolock is switched on.
+        raft_key, next_raft_key: Its raft key, and the one that it gets then.
         snapshots: Whether its engine writes snapshots.
         peers_alive: Whether the other managers of its swarm are up.
         switch: Script of the dead man's switch, or None.
@@ -283,6 +299,8 @@ class FakeHost:
         self.covered = False
         self.outside = False
         self.follows = True
+        self.enabled_key = UNLOCK_KEY
+        self.raft_key = self.next_raft_key = b"D" * 32
         self.snapshots = True
         self.stale = 0
         self._closed_at_stop = -1
@@ -482,6 +500,7 @@ class FakeHost:
         for name in ("m1", "m2", "m3", "w1"):
             answers[f"GET /nodes/id-{name}"] = self._managers_only(self._node)
             answers[f"POST /nodes/id-{name}/update"] = self._managers_only(self._settle)
+            answers[f"DELETE /nodes/id-{name}"] = self._managers_only(self._remove_node)
         self.api.answers = {path: self._while_running(answer) for path, answer in answers.items()}
 
     def _while_running(self, answer: Callable[[Request], list[Any]]) -> Callable[[Request], list[Any]]:
@@ -535,6 +554,11 @@ class FakeHost:
         node_id = request.path.split("/")[2]
         return next(node for node in self.store["nodes"] if node["ID"] == node_id)
 
+    def _remove_node(self, request: Request) -> None:
+        node = self._node(request)
+        self.effects.append(f"remove {node['ID']}")
+        self.change(lambda store: store["nodes"].remove(node))
+
     def _swarm(self) -> dict[str, Any]:
         return {
             "ID": self.cluster_id,
@@ -548,7 +572,7 @@ class FakeHost:
                 "Raft": self.store["raft"],
             },
             "TLSInfo": {"TrustRoot": (self.state.path / "certificates/swarm-root-ca.crt").read_text()},
-            "JoinTokens": {"Worker": JOIN_TOKEN, "Manager": JOIN_TOKEN},
+            "JoinTokens": dict.fromkeys(("Worker", "Manager"), self.store["join_token"]),
         }
 
     def _update_swarm(self, request: Request) -> None:
@@ -568,14 +592,16 @@ class FakeHost:
         if not wanted:
             key = ""
         elif not now:
-            key = UNLOCK_KEY
+            key = self.enabled_key
         elif request.params.get("rotateManagerUnlockKey") == "true":
             key = OTHER_UNLOCK_KEY if now == UNLOCK_KEY else UNLOCK_KEY
         else:
             key = now
         self.change(lambda store: store.update(unlock_key=key))
+        if wanted and not now:
+            self.raft_key = self.next_raft_key
         if self.follows:
-            self.write(NODE_KEY, node_key_pem(key))
+            self.write(NODE_KEY, node_key_pem(key, self.raft_key))
 
     def _set_raft_options(self, options: dict[str, Any]) -> None:
         """Set the raft options, with an entry. A snapshot is made by those that stood before it."""

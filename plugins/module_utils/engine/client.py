@@ -29,7 +29,7 @@ from ..errors import (
 )
 from ..host.requirements import missing_requirement
 from . import tls as engine_tls
-from .model import Cluster, LocalState, Node, Task, inventory_of, parse_nodes
+from .model import AUTOLOCK_NOTE, Cluster, LocalState, Node, Task, inventory_of, parse_nodes
 
 try:
     import docker
@@ -529,11 +529,19 @@ class Engine:
         """
         return int(self._update("/swarm", change, attempted=attempted)["Version"]["Index"])
 
-    def set_autolock(self, autolock: bool) -> None:
-        """Enable autolock, which creates an unlock key, or disable it, after which the key cannot be read."""
-        encryption = {"EncryptionConfig": {"AutoLockManagers": autolock}}
-        attempted = f"switch autolock {'on' if autolock else 'off'}"
-        self._update("/swarm", lambda spec: {**spec, **encryption}, attempted=attempted)
+    def set_autolock(self, autolock: bool, *, usual: bool | None = None) -> None:
+        """Enable autolock, which creates an unlock key, or disable it, after which the key cannot be read.
+
+        With `usual`, the change is temporary, and the same update notes that setting in a label.
+        """
+
+        def change(spec: Json) -> Json:
+            labels = {name: value for name, value in (spec.get("Labels") or {}).items() if name != AUTOLOCK_NOTE}
+            if usual is not None:
+                labels[AUTOLOCK_NOTE] = str(usual).lower()
+            return {**spec, "Labels": labels, "EncryptionConfig": {"AutoLockManagers": autolock}}
+
+        self._update("/swarm", change, attempted=f"switch autolock {'on' if autolock else 'off'}")
 
     def rotate_unlock_key(self) -> None:
         """Rotate the unlock key. With autolock off, the engine silently ignores the request."""

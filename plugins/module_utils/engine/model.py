@@ -289,6 +289,7 @@ class Cluster:
     root_rotation_in_progress: bool
     join_tokens_name_root_ca: bool
     node_certificate_expiry: int
+    usual_autolock: bool | None = None  #: set while the replacement of the raft keys has switched autolock
 
     @classmethod
     def from_api(cls, swarm: Json) -> Cluster:
@@ -302,6 +303,7 @@ class Cluster:
             root_rotation_in_progress=bool(swarm.get("RootRotationInProgress")),
             join_tokens_name_root_ca={is_token_of(root_ca, token) for token in tokens.values()} == {True},
             node_certificate_expiry=int((spec.get("CAConfig") or {}).get("NodeCertExpiry") or 90 * 86400 * 10**9),
+            usual_autolock=noted_autolock(spec.get("Labels") or {}),
         )
 
 
@@ -390,3 +392,11 @@ def replicas_of(spec: Json) -> int:
 
 #: The label of the swarm that records the settings which a run has changed temporarily.
 SETTINGS_NOTE = "quorate.swarm.usual_settings"
+#: The label of the swarm that records autolock as `true` or `false` while the raft keys are replaced. It is no part of
+#: SETTINGS_NOTE, because only a run with the escrow may switch autolock on again.
+AUTOLOCK_NOTE = "quorate.swarm.usual_autolock"
+
+
+def noted_autolock(labels: t.Mapping[str, str]) -> bool | None:
+    """Return the autolock setting to which a swarm with these labels has to return; None if it is as usual."""
+    return labels[AUTOLOCK_NOTE] != "false" if AUTOLOCK_NOTE in labels else None

@@ -29,6 +29,28 @@ def uninterrupted() -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
+def finished_if_killed(finish: t.Callable[[], object]) -> t.Iterator[None]:
+    """Let a child process in a session of its own call `finish` if this process dies during the block."""
+    read_end, write_end = os.pipe()
+    child = os.fork()
+    if not child:
+        try:
+            os.setsid()
+            os.close(write_end)
+            os.read(read_end, 1)  # returns once the parent has ended
+            finish()
+        finally:
+            os._exit(0)
+    os.close(read_end)
+    try:
+        yield
+    finally:
+        os.kill(child, signal.SIGKILL)
+        os.waitpid(child, 0)
+        os.close(write_end)
+
+
+@contextlib.contextmanager
 def ended_with_controller() -> t.Iterator[None]:
     """Raise SystemExit when the controller disconnects or cancels, so that long work cleans up instead of going on.
 

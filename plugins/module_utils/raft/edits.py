@@ -9,6 +9,7 @@ Field numbers are those of moby/swarmkit api/raft.proto, api/objects.proto, api/
 from __future__ import annotations
 
 import hashlib
+import secrets
 import string
 import typing as t
 
@@ -65,6 +66,32 @@ def update_node(node: bytes) -> bytes:
     return _entry(_UPDATE, _NODE, node)
 
 
+def label_node(node: Region, labels: t.Mapping[str, str]) -> bytes:
+    """Give a node other labels."""
+    spec = node.part(3)
+    return update_node(node.replaced({3: [spec.replaced({1: [_labelled(spec.part(1), labels)]})]}))
+
+
+def revoke(cluster: Region, *, join_tokens: bool, node_ids: t.Iterable[str]) -> bytes:
+    """Put the certificates of nodes on the swarm's blacklist, without expiry, and replace both join tokens if asked to."""
+    barred = [message((1, node_id.encode()), (2, b"")) for node_id in node_ids]
+    changes = {8: [*(entry.octets() for entry in cluster.parts(8)), *barred]}
+    if join_tokens:
+        root_ca = cluster.part(4)
+        tokens = message(*((role, _with_new_secret(root_ca.part(4).part(role).text()).encode()) for role in (1, 2)))
+        changes[4] = [root_ca.replaced({4: [tokens]})]
+    return _entry(_UPDATE, _CLUSTER, cluster.replaced(changes))
+
+
+def _with_new_secret(token: str) -> str:
+    """A token ends in 128 random bits, as 25 digits in base 36 (ca/config.go, GenerateJoinToken())."""
+    return f"{token.rpartition('-')[0]}-{_in_base36(secrets.randbits(128), 25)}"
+
+
+def _in_base36(number: int, digits: int) -> str:
+    return "".join(_BASE36[number // 36**place % 36] for place in reversed(range(digits)))
+
+
 def change_heartbeat(cluster: Region, *, seconds: int, labels: t.Mapping[str, str]) -> bytes:
     """Give the swarm another heartbeat period of its nodes, and other labels."""
     spec = cluster.part(3)
@@ -85,8 +112,7 @@ def replace_root_certificate(cluster: Region, pem: bytes) -> bytes:
 def _token_for(token: str, digest: str) -> str:
     """A token is PREFIX-DIGEST-SECRET, with a digest of fixed length in base 36 (ca/config.go, GenerateJoinToken())."""
     prefix, former, secret = token.rsplit("-", 2)
-    digits = [_BASE36[int(digest, 16) // 36**place % 36] for place in reversed(range(len(former)))]
-    return f"{prefix}-{''.join(digits)}-{secret}"
+    return f"{prefix}-{_in_base36(int(digest, 16), len(former))}-{secret}"
 
 
 def pause_service(service: Region, spec: bytes, *, previous: bytes | None, reason: str, now: int) -> bytes:

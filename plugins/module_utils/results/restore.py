@@ -21,6 +21,17 @@ class ArchivedManager:
 
 
 @dataclasses.dataclass(frozen=True)
+class StoredNode:
+    """A node of the restored raft store."""
+
+    id: str
+    hostname: str
+    role: str
+    address: str
+    data: list[str]  #: the local data that services have on it, in words
+
+
+@dataclasses.dataclass(frozen=True)
 class ArchivedSwarm:
     """Facts about the archived swarm. A refusal returns them too, once the archive was extracted."""
 
@@ -41,6 +52,7 @@ class RestoreResult(ArchivedSwarm):
     certificate_reissued: ReissuedCertificate | None
     point: ReachedPoint | None
     revoked_join_tokens: list[str]
+    nodes: list[StoredNode]
     incomplete_services: list[str]
     servers: list[str]
     impact: list[str]

@@ -19,6 +19,7 @@ class KeyFile:
     kek_version: int | None
     opened_by: list[str]  #: fingerprints of the keys that decrypt it
     proven: bool  #: only the current key decrypts it; without autolock, it is not encrypted
+    raft_key: str | None = None  #: fingerprint of the raft key; None while that is being replaced, or cannot be read
 
 
 @dataclasses.dataclass
@@ -35,7 +36,7 @@ class UnlockKeyFacts:
 
 @dataclasses.dataclass
 class UnlockKeyResult(UnlockKeyFacts):
-    change: str  #: none, enable, disable or rotate
+    change: str  #: none, enable, disable, rotate or replace_raft_key
     key_file: KeyFile
     changed: bool = False
     unlock_key: str | None = dataclasses.field(default=None, repr=False, metadata=OMIT_NONE)

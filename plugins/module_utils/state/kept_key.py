@@ -4,11 +4,13 @@
 """Keep a copy of a manager's key file during a rotation, so that a lost unlock key can be recovered.
 
 A rotation re-encrypts the raft key but does not change it (docs/development/raft_store.md, Keys), and the raft store contains the
-new unlock key. The old unlock key and the old key file are therefore enough to read the new key.
+new unlock key. The old unlock key and the old key file are therefore enough to read the new key. That also holds if the
+raft key is replaced, because the entry with the new unlock key was written before, and stays in the newest log segment.
 """
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 from pathlib import Path
 
@@ -16,8 +18,9 @@ from ..errors import BadArchive, PermissionDenied, Refused, SwarmError
 from ..file_names import NODE_KEY
 from ..host.disk import replace_file
 from ..raft import store as raft_store
+from ..raft.objects import changes_of
 from ..raft.salvage import salvage
-from ..raft.seal import RaftKeys
+from ..raft.seal import DecryptionFailed, RaftKeys
 from . import node_keys
 
 #: The copy, beside the state directory: an engine may empty that (docs/development/swarm_behaviour.md, Unlock).
@@ -49,8 +52,8 @@ def read_key_file(path: Path) -> bytes:
         ) from None
 
 
-def keep(state_directory: Path) -> bool:
-    """Copy an encrypted key file beside the state directory. An unencrypted one is not copied.
+def keep(state_directory: Path, *, sealed: bool = True) -> bool:
+    """Copy the key file beside the state directory, but only if it is encrypted, or only if it is not.
 
     Returns: whether the copy changed.
 
@@ -59,7 +62,7 @@ def keep(state_directory: Path) -> bool:
     """
     content = read_key_file(state_directory / NODE_KEY)
     path = _path(state_directory)
-    if not node_keys.parse_node_key(content).sealed or (path.exists() and path.read_bytes() == content):
+    if node_keys.parse_node_key(content).sealed != sealed or (path.exists() and path.read_bytes() == content):
         return False
     try:
         replace_file(path, content)
@@ -90,15 +93,25 @@ def lost_key(state_directory: Path, keys: t.Collection[bytes]) -> bytes | None:
     try:
         copy = node_keys.parse_node_key(read_key_file(_path(state_directory)))
         node_key = node_keys.parse_node_key(read_key_file(state_directory / NODE_KEY))
-        if any(node_keys.opens(node_key, key) for key in keys):
+        if not node_key.sealed or any(node_keys.opens(node_key, key) for key in keys):
             return None
-        for key in keys:
-            if node_keys.opens(copy, key):
-                found = _stored_unlock_keys(state_directory, node_keys.raft_keys(copy, key))
-                return next((stored for stored in found if node_keys.opens(node_key, stored)), None)
+        old_key = node_keys.fitting_key(copy, keys, attempted="open the copy of the key file")
+        found = _unlock_keys(state_directory, node_keys.raft_keys(copy, old_key))
+        return next((stored for stored in found if node_keys.opens(node_key, stored)), None)
     except SwarmError:
-        pass  # nothing can be recovered from a damaged copy or store
-    return None
+        return None  # nothing can be recovered from a damaged copy or store
+
+
+def _unlock_keys(state_directory: Path, keys: RaftKeys) -> t.Iterator[bytes]:
+    """Yield the recent unlock keys in a raft store, and then those in any entry that a replaced raft key still opens."""
+    with contextlib.suppress(BadArchive):
+        yield from _stored_unlock_keys(state_directory, keys)
+    for entry in raft_store.Log(state_directory, whole=True).entries():
+        if entry.type != raft_store.CHANGES:
+            continue
+        with contextlib.suppress(DecryptionFailed):
+            for change in changes_of(keys.open(entry.sealed)):
+                yield from change.object.cluster.unlock_keys if change.object.cluster else ()
 
 
 def _stored_unlock_keys(state_directory: Path, keys: RaftKeys) -> list[bytes]:

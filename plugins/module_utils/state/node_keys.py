@@ -68,6 +68,11 @@ class NodeKey:
         """Whether the file carries the key of a raft store: a manager's does, a worker's does not."""
         return "raft-dek" in self.headers
 
+    @property
+    def is_replacing_raft_dek(self) -> bool:
+        """Whether the manager has yet to write its raft store under a new key."""
+        return not {"raft-dek-pending", "raft-dek-needs-rotation"}.isdisjoint(self.headers)
+
 
 def parse_unlock_key(text: str) -> bytes:
     """Decode exactly one unlock key. The text is never repeated in an error."""
@@ -186,6 +191,12 @@ def raft_keys(node_key: NodeKey, key: bytes | None = None) -> RaftKeys:
     if not deks:
         raise BadArchive(_OPEN, "it has no raft-dek, so the raft store cannot be decrypted", "Use another backup")
     return RaftKeys(deks.values())
+
+
+def raft_key_fingerprint(node_key: NodeKey, key: bytes | None = None) -> str:
+    """Return the public identifier of a manager's raft key: `rk1:` and the first half of a SHA-256 digest."""
+    dek = _open_deks(node_key, key or b"").get("raft-dek", b"")
+    return "rk1:" + hashlib.sha256(b"quorate.swarm raft key\0" + dek).hexdigest()[:32]
 
 
 def public_key(node_key: NodeKey, key: bytes | None = None) -> bytes:

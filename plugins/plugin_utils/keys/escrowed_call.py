@@ -26,7 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_opti
 #: As a cluster ID: the swarm is not known yet, so the keys of all swarms are tried.
 ANY_SWARM = "any"
 #: The options with which swarm_unlock_key changes something.
-CHANGING_OPTIONS = frozenset({"autolock", "rotate", "keep_key_file"})
+CHANGING_OPTIONS = frozenset({"autolock", "rotate", "raft_key", "keep_key_file"})
 #: A task without run_once changes the key on every manager at once. Docker recommends at most seven managers.
 _ATTEMPTS = 7
 #: The modules that open a manager's own state without a quorum, and may recover the key of an interrupted rotation.
@@ -48,7 +48,7 @@ class EscrowedCall:
     def run(self, options: Json) -> Json:
         """Return the module's result. Raises SwarmError if the escrow cannot be used."""
         if self.module == "unlock_key":
-            changes = options.keys() & {"autolock", "rotate"}
+            changes = options.keys() & {"autolock", "rotate", "raft_key"}
             return self._change_key(options) if changes else self._run_and_escrow(options)
         if self.escrow is None:
             return self.execute(options)
@@ -101,7 +101,7 @@ class EscrowedCall:
 
     def _test_write(self, options: Json, current_fingerprint: str | None) -> None:
         """Write the escrow if these options make a new key. Raises Refused if that fails."""
-        rotates = boolean(options.get("rotate"), strict=False)
+        rotates = boolean(options.get("rotate"), strict=False) or options.get("raft_key") == "replace"
         enables = boolean(options.get("autolock"), strict=False) and not current_fingerprint
         if self.check or not (rotates or enables):
             return

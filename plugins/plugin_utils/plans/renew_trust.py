@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rotate a swarm's root CA, both join tokens and its unlock key.
+"""Rotate a swarm's raft keys, its unlock key, its root CA and both join tokens, in this order.
 
 The root CA is rotated last, so its issue date shows whether a run finished. The next run completes an interrupted one,
 and leaves a recently renewed swarm alone.
@@ -24,9 +24,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import days_s
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.ca import CaResult, RootCa
+from ansible_collections.quorate.swarm.plugins.module_utils.results.unlock_key import UnlockKeyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import CopyDestination, copy_plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.later_backup import require_possible_backup
+from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import raft_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import require_escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.blank_managers import report_blank_managers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.failed_results import if_returned
@@ -43,7 +45,7 @@ PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__renew_trust_info"])
 _ATTEMPTED = "renew the root CA, the join tokens and the unlock key"
 _BACK_UP_DATA = (
-    "if you use recovery points, make a new one, because restoring an older one makes the old CA and tokens valid again: "
+    "if you use recovery points, make a new one, because restoring an older one makes the old CA valid again: "
     "ansible-playbook quorate.swarm.backup_data"
 )
 #: Seconds by which the certificate of a root CA may be dated before its creation.
@@ -55,7 +57,16 @@ class RenewalPlan(Plan):
     steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID of each manager that rotates a CA
     unlock_keys: dict[str, str]  #: the swarms whose unlock key is rotated, in the form of rotate_unlock_key_only
     former: dict[str, str]  #: for each host, the SHA-256 of the root CA that is replaced
+    managers: dict[str, raft_keys.RaftKeyStep] = dataclasses.field(default_factory=dict)  #: those of the renewed swarms
+    interrupted: list[str] = dataclasses.field(
+        default_factory=list
+    )  #: the hosts of `steps` that rotate a CA of any age
     is_confirmed: bool = False  #: for any swarm
+
+
+@dataclasses.dataclass(kw_only=True)
+class RaftKeysPlan(Plan):
+    former: dict[str, str]  #: the fingerprint of each manager's raft key
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -87,7 +98,9 @@ def plan(play: Play) -> RenewalPlan:
         age = days_since(root_ca.root_ca_issued, play.now)
         is_rotating = cluster is not None and cluster.root_rotation_in_progress
         own = play.adopt_settings(swarm.infos, must_agree=True)
-        if not is_rotating and age < own.options_for(RenewTrustOptions).older_than:
+        if raft_keys.is_interrupted(swarm):
+            result.interrupted.append(str(swarm.host))
+        elif not is_rotating and age < own.options_for(RenewTrustOptions).older_than:
             result.lines.append(
                 f"swarm {swarm.cluster_id}: its root CA is {age:.1f} days old and will be kept. "
                 "To renew it anyway, add -e renew_trust_older_than=0"
@@ -99,15 +112,16 @@ def plan(play: Play) -> RenewalPlan:
         if cluster and cluster.spec.external_cas:
             cause = f"an external CA issues the certificates of swarm {swarm.cluster_id}"
             raise Refused(_ATTEMPTED, cause, "Nothing was changed. Rotate the root CA there")
-        has_autolock = cluster is not None and cluster.autolock
-        if has_autolock:
+        if raft_keys.has_autolock(swarm):
             _require_rotatable_key(own, swarm)
             result.unlock_keys[swarm.cluster_id] = ""
         require_possible_backup(own, swarm, _ATTEMPTED)
         renewed.append(f"Swarm {swarm.cluster_id} ({abridged(list(swarm.infos))}) will get {_new_keys(swarm)}.")
         result.steps[str(swarm.host)] = swarm.cluster_id
+        result.managers.update(raft_keys.raft_key_steps(swarm))
         result.former.update(dict.fromkeys(swarm.infos, root_ca.root_ca_sha256))
     if renewed:
+        renewed.append("Each manager will get a new raft key, for which autolock is switched for a moment.")
         renewed.append("A backup will follow. The old join tokens will be rejected.")
     if result.unlock_keys:
         renewed.append("Older archives will need the old unlock keys, which stay in the escrow.")
@@ -124,10 +138,39 @@ def _require_rotatable_key(play: Play, swarm: Swarm) -> None:
 
 
 def _new_keys(swarm: Swarm) -> str:
-    cluster = swarm.view.facts.cluster
-    if cluster and cluster.autolock:
+    if raft_keys.has_autolock(swarm):
         return "a new root CA, new join tokens and a new unlock key"
     return "a new root CA and new join tokens"
+
+
+@PLANNER.phase(required=["__renew_trust_plan", "__renew_trust_prepared"])
+def ready(play: Play) -> RaftKeysPlan:
+    """Note the raft key of every manager. Fails if one has not reported it, and so has no copy of its key file."""
+    managers = play.required("plan", RenewalPlan).managers
+    former, problems = raft_keys.current_raft_keys(managers, play.outcomes("prepared", UnlockKeyResult))
+    failures = [f"No key was changed: {'; '.join(problems)}. Fix this, then run again."] if problems else []
+    return RaftKeysPlan(former=former, failures=failures)
+
+
+@PLANNER.phase(required=["__renew_trust_plan", "__renew_trust_ready", "__renew_trust_replaced", "__renew_trust_proofs"])
+def prove_raft_keys(play: Play) -> Plan:
+    """Verify that every manager has a new raft key. Otherwise the next keys would be written under an old one."""
+    managers = play.required("plan", RenewalPlan).managers
+    former = play.required("ready", RaftKeysPlan).former
+    problems = raft_keys.replacement_problems(managers, former, play.outcomes("proofs", UnlockKeyResult))
+    if not problems:
+        return Plan(
+            lines=[detail(f"{', '.join(managers)}: the key file has a new raft key, and the former one is gone")]
+        )
+    causes = [
+        f"{host}: {made.cause}" for host, made in play.outcomes("replaced", UnlockKeyResult).items() if made.cause
+    ]
+    return Plan(
+        failures=[
+            f"The replacement of the raft keys was not verified: {'; '.join([*causes, *problems])}. The root CA and the "
+            "join tokens are unchanged. Fix this, then run again before a manager restarts."
+        ]
+    )
 
 
 @PLANNER.phase(required=["__renew_trust_made", "__renew_trust_now"])
@@ -153,6 +196,7 @@ def prove(play: Play) -> Plan:
                 )
             )
             result.verdict.append(f"Swarm {swarm.cluster_id} has {_new_keys(swarm)}. Every node has a new certificate.")
+            result.verdict.append("  Every manager has a new raft key.")
             result.closing_warnings = [to_do("put the new join tokens into your scripts and host templates.")]
         else:
             kept = f"its root CA of {_root_ca(swarm).root_ca_issued}, its join tokens and its unlock key"

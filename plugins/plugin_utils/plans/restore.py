@@ -76,6 +76,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.rejoin_repo
     report_rejoins,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore import description
+from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.admission import Admission, Standing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.checks import RestoreChecks
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.comparison import (
     add_host_state,
@@ -335,6 +336,7 @@ def _add_replacements(comparison: ArchiveComparison, play: Play, restoration: Re
         return
     succession = replacements.succession_of(play, restoration.host, manifest, chosen.point if chosen else None)
     comparison.successors = succession.replaced_by()
+    comparison.left_out = sorted(succession.given.difference(succession.hosts))
     comparison.hostnames = succession.renamed()
     comparison.lines += succession.lines()
     specs = restoration.archive.specs
@@ -415,6 +417,7 @@ def plan(play: Play) -> RestorePlan:
             checks.add_refusal(restore, checked)
         else:
             checks.add_restore(restore, checked.value, comparison.joins)
+            _add_admission(restore, play, comparison, checked.value)
             if checked.value.point and is_relative(restoration.options.at):
                 restore.pinned["restore_at"] = checked.value.point.index
             restore.restore = not play.check
@@ -445,6 +448,21 @@ def plan(play: Play) -> RestorePlan:
             restore.newer_archive = newer_archive_warning(searched.listings, chosen.point, origin, play.now)
             restore.lines += [warning(restore.newer_archive)] if restore.newer_archive else []
     return restore
+
+
+def _add_admission(restore: RestorePlan, play: Play, comparison: ArchiveComparison, checked: RestoreResult) -> None:
+    """Decide which nodes of the archive are removed, or lose their certificate."""
+    chosen = chosen_point(play)
+    admission = Admission(
+        play, checked, comparison.successors, comparison.left_out, chosen.point.nodes if chosen else ()
+    )
+    standings = admission.decide()
+    for node in checked.nodes:
+        if standings[node.id] is Standing.REMOVED:
+            restore.removed_nodes[node.id] = node.hostname or node.id
+        elif standings[node.id] is Standing.REPLACED:
+            restore.replaced_nodes.append(node.id)
+    restore.lines += admission.lines(standings)
 
 
 def _other_keys(play: Play) -> list[str]:
@@ -640,6 +658,7 @@ def report(play: Play) -> RestoreReport:
         services = checked.summaries.get(stats.cluster_id, "") if checked else ""
         view = final_view(play)
         summary.verdict = recovery_verdict(stats.cluster_id, outcome, view, is_good=stats.good, services=services)
+        summary.verdict += description.revocation_verdict(restoration, restore) if result else ()
         description.add_unrotated_key(summary, play, restoration)
         restored = (play.outcome(name, DataRestored).value for name in ("data_outcome", "late_outcome"))
         report_older_data(summary, {name: text for part in restored if part for name, text in part.older.items()})

@@ -3,8 +3,9 @@ argument_specs:
   main:
     short_description: Rotate the root CA and join tokens
     description:
-      - Rotates the unlock key of each swarm as P(quorate.swarm.rotate_unlock_key#role) does, then its root CA and both
-        join tokens with M(quorate.swarm.swarm_ca), and verifies the new certificate on every node's disk.
+      - Replaces the raft key of each manager. Then rotates the unlock key of each swarm as
+        P(quorate.swarm.rotate_unlock_key#role) does, and its root CA and both join tokens with M(quorate.swarm.swarm_ca).
+        Verifies the new keys and certificates on every node's disk.
       - Then takes a backup, and lists the archives that contain the old keys.
       - Run it on all managers and workers of a swarm in one play without C(serial).
     options:

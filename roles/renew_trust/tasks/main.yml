@@ -32,6 +32,10 @@
 - name: Renew the keys and certificates
   when: not ansible_check_mode
   block:
+    - name: Replace the raft keys
+      ansible.builtin.include_tasks: raft_keys.yml
+      when: __renew_trust_plan.managers | length > 0
+
     - name: Rotate the unlock keys
       ansible.builtin.include_role:
         name: quorate.swarm.swarm
@@ -42,7 +46,9 @@
 
     - name: Rotate the root CA and the join tokens
       quorate.swarm.swarm_ca:
-        older_than: "{{ lookup('quorate.swarm.setting', 'renew_trust_older_than') }}"
+        older_than: >-
+          {{ 0 if inventory_hostname in __renew_trust_plan.interrupted
+             else lookup('quorate.swarm.setting', 'renew_trust_older_than') }}
       register: __renew_trust_made
       ignore_unreachable: true
       ignore_errors: true # noqa ignore-errors -- reported with the other swarms

@@ -3,6 +3,8 @@ restore_host: ""
 restore_nodes: {}
 restore_at: ""
 restore_rotate_unlock_key: true
+restore_rotate_join_tokens: true
+restore_keep_nodes: []
 restore_confirmed: false
 restore_lost_managers: []
 restore_replace_state: false

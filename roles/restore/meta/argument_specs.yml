@@ -40,6 +40,19 @@ argument_specs:
             the escrow, see P(quorate.swarm.swarm#role).
         type: bool
         default: true
+      restore_rotate_join_tokens:
+        description:
+          - Replace both join tokens before the manager admits a join. With V(false), the archived tokens are valid, even
+            if they have been revoked since.
+        type: bool
+        default: true
+      restore_keep_nodes:
+        description:
+          - Nodes of the backup that stay although the inventory lacks them, or V(all).
+          - Name them by host name, address or node ID. If the inventory lists workers, the other such nodes are removed.
+        type: list
+        elements: str
+        default: []
       restore_confirmed:
         description: Confirm the restore. Without it everything is verified and nothing is changed.
         type: bool

@@ -54,6 +54,7 @@
         allow_missing_manifest: "{{ lookup('quorate.swarm.setting', 'restore_allow_missing_manifest') }}"
         allow_engine_downgrade: "{{ lookup('quorate.swarm.setting', 'restore_allow_engine_downgrade') }}"
         reissue_certificate: "{{ lookup('quorate.swarm.setting', 'restore_reissue_certificate') }}"
+        rotate_join_tokens: "{{ lookup('quorate.swarm.setting', 'restore_rotate_join_tokens') }}"
         host_storage: "{{ __restore_compare.storage or __restore_begin.storage }}"
         hostnames: "{{ __restore_compare.hostnames }}"
         lost_nodes: "{{ __restore_compare.lost_nodes }}"
@@ -114,7 +115,10 @@
   vars: *archive
   block:
     - name: "Restore the swarm state, and force a new cluster"
-      quorate.swarm.swarm_restore: *restore
+      quorate.swarm.swarm_restore:
+        <<: *restore
+        remove_nodes: "{{ __restore_plan.removed_nodes | list }}"
+        replaced_nodes: "{{ __restore_plan.replaced_nodes }}"
       register: __restore_result
       when: __restore_plan.restore
 

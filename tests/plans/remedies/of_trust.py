@@ -20,6 +20,11 @@ tested_by(
     "docker swarm unlock-key",
     "Save the key, and run again with it in swarm_unlock_keys",
 )
+tested_by(
+    "tests/scenarios/test_raft_keys.py::test_a_kill_or_a_power_cut_while_autolock_is_switched",
+    "module_utils/operations/keys/raft_key.py",
+    "To complete it, run",
+)
 
 
 @remedy(UNLOCK, "Store it, and unlock again")

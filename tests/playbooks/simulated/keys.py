@@ -78,7 +78,11 @@ def swarm_unlock_key(call: Call) -> Json:
     elif before and rotation_policy(options["rotate"]) != "never":
         change = "rotate"
     after = {"none": before, "disable": ""}.get(change, new_key(before, swarm["index"]))
-    if options["keep_key_file"] and before:
+    if options["raft_key"] == "replace":
+        change = "replace_raft_key"
+        after = before and new_key(before, swarm["index"])
+        swarm["raft_keys"] = swarm.get("raft_keys", 0) + (not call.check)
+    if (options["keep_key_file"] or options["raft_key"]) and before:
         call.host["copy"] = before
     if change != "none" and not call.check:
         for node, is_up in world.members(call.host["cluster"]).items():
@@ -89,6 +93,7 @@ def swarm_unlock_key(call: Call) -> Json:
     if options["keep_key_file"] is False and (not key or key in options["unlock_keys"]):
         call.host.pop("copy", None)
     current = fingerprint(key)
+    raft_key = f"rk1:{call.name}-{swarm.get('raft_keys', 0)}"
     result = UnlockKeyResult(
         changed=change != "none",
         change=change,
@@ -96,7 +101,13 @@ def swarm_unlock_key(call: Call) -> Json:
         unlock_key_fingerprint=current,
         previous_fingerprint=fingerprint(before),
         unlock_key=(key or before) if options["return_key"] else None,
-        key_file=KeyFile(sealed=bool(key), kek_version=0, opened_by=[current] if current else [], proven=True),
+        key_file=KeyFile(
+            sealed=bool(key),
+            kek_version=0,
+            opened_by=[current] if current else [],
+            proven=raft_key != options["former_raft_key"],
+            raft_key=raft_key,
+        ),
         cluster_id=call.host["cluster"],
         node_id=call.host["node"],
         unreachable_managers=[

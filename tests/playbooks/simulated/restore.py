@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
     ArchivedSwarm,
     CompletedRestore,
     RestoreResult,
+    StoredNode,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.steps import Step
 from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
@@ -57,6 +58,10 @@ def swarm_restore(call: Call) -> Json:
         certificate_reissued=None,
         point=None,
         revoked_join_tokens=[],
+        nodes=[
+            StoredNode(key, entry["hostname"], entry["role"], entry["address"], [])
+            for key, entry in swarm["nodes"].items()
+        ],
         peers=[
             Peer(f"{entry['address']}:2377", "closed", "refused") for member, entry in members.items() if member != node
         ],
@@ -74,6 +79,10 @@ def swarm_restore(call: Call) -> Json:
     swarm["nodes"][node]["host"] = call.name
     for renamed, hostname in (options["hostnames"] or {}).items():
         swarm["nodes"][renamed]["hostname"] = hostname
+    swarm["refused"] = [*options["remove_nodes"], *options["replaced_nodes"]]
+    swarm["has_new_tokens"] = options["rotate_join_tokens"]
+    for removed in options["remove_nodes"]:
+        del swarm["nodes"][removed]
     note_start(world, swarm)
     host.update(engine=True, cluster=cluster, node=node, locked=False)
     archived = result.manifest

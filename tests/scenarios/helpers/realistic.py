@@ -52,6 +52,8 @@ from .realistic_workloads import BIND_SOURCE, DATA_FILE, EMPTY_MARK, STATEFUL, d
 
 #: In `changed`: the path must differ from before, whatever its new value is.
 DIFFERENT = object()
+#: What a restore changes.
+NEW_TOKENS = dict.fromkeys(("swarm/JoinTokens/Manager", "swarm/JoinTokens/Worker"), DIFFERENT)
 #: What a rotation of the root CA changes.
 NEW_TRUST = dict.fromkeys(("swarm/RootCA", "swarm/JoinTokens", "swarm/Spec/CAConfig/ForceRotate"), DIFFERENT)
 

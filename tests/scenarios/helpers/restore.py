@@ -14,6 +14,7 @@ import os
 import stat
 import tarfile
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -39,7 +40,7 @@ def local(host: Host) -> dict[str, Any]:
 
 
 def identity(manager: Host) -> dict[str, Any]:
-    """All that must be the same after a restore. Of the join tokens only a digest, which is made inside the host."""
+    """All that must be the same after a recovery. Of the join tokens only a digest, which is made inside the host."""
     swarm = ask(manager, "GET", "/swarm")
     tokens = {
         f"{role} token": manager.run(f"docker swarm join-token -q {role} | sha256sum").stdout
@@ -53,6 +54,23 @@ def identity(manager: Host) -> dict[str, Any]:
         **tokens,
         **{kind: inventory[kind] for kind in KINDS},
     }
+
+
+@dataclass
+class OtherThan:
+    """Equals any value but one."""
+
+    former: object
+
+    def __eq__(self, other: object) -> bool:
+        return other != self.former
+
+    __hash__ = None
+
+
+def with_new_tokens(before: dict[str, Any]) -> dict[str, Any]:
+    """What the identity of a swarm must equal after a restore."""
+    return {**before, **{name: OtherThan(before[name]) for name in ("manager token", "worker token")}}
 
 
 def knows_of_loss(host: Host) -> bool:

@@ -40,6 +40,7 @@ from ...workloads.node_rules import membership
 from ...workloads.other_runs import run_in_progress
 from ..hosts.engine_service import require_engine_service
 from ..hosts.startable import require_startable
+from ..keys.raft_key import require_usual_autolock
 from ..nodes.earlier_stop import wait_for_earlier_stop
 from ..workloads.hold import release_leftovers
 from .guards import require_own_state, require_private_directory, require_quorum_without, require_stoppable_leader
@@ -97,6 +98,7 @@ class Backup:
             self._require_may_stop(nodes, node)
             require_stoppable_leader(node, managers=quorum_health(nodes).managers, leader=self.params["leader"])
         self.source = BackupSource(self.host, node, self.engine.cluster())
+        require_usual_autolock(self.source.cluster, "back up this manager")
         self.source.fetch_key()
         require_own_state(self.state.path, self.source.cluster, node)
         self.source.verify_key()

@@ -17,7 +17,7 @@ def with_recovered_key(host: Host, keys: t.Collection[bytes]) -> list[bytes]:
 
     A recovered key goes to the action plugin for the escrow, even if the module fails later. Otherwise it is a warning.
     """
-    key = kept_key.lost_key(current_state(host.state.path), keys) if keys else None
+    key = kept_key.lost_key(current_state(host.state.path), keys)
     if key is None:
         return list(keys)
     host.hide(node_keys.unlock_key_text(key))

@@ -20,6 +20,7 @@ from ...parsing.times import parse_time
 from ...results.unlock_key import KeyFile, UnlockKeyFacts, UnlockKeyResult
 from ...state import kept_key, node_keys
 from ...wait import wait_for, watch
+from .raft_key import replace_raft_keys, usual_autolock
 
 #: Seconds in which the engine reports a new key. In a healthy swarm it takes less than one.
 _SOON = 30.0
@@ -27,6 +28,7 @@ _ATTEMPTED = {
     "enable": "switch autolock on",
     "disable": "switch autolock off",
     "rotate": "rotate the unlock key",
+    "replace_raft_key": "replace the raft keys",
     "none": "look at the unlock key",
 }
 
@@ -82,7 +84,7 @@ def require_kept(*, change: str, current: str | None, named: str | None, unreach
             "Put the current key into the escrow, then run again",
             unlock_key_fingerprint=current,
         )
-    if change in ("disable", "rotate") and unreachable and not named:
+    if change in ("disable", "rotate", "replace_raft_key") and unreachable and not named:
         raise Refused(
             attempted,
             f"{', '.join(unreachable)} cannot be reached, and will need the current key {current} to come back, which the "
@@ -124,10 +126,20 @@ def _change_and_verify(host: Host, steps: Steps, facts: UnlockKeyFacts) -> tuple
     policy = rotation_policy(params["rotate"])
     due = is_due(policy, older_than=params["older_than"], created=params["created"])
     known_keys = node_keys.parse_unlock_keys(params["unlock_keys"])
+    if params["former_raft_key"]:  # the module that has switched autolock may have been killed just now
+        watch(
+            lambda: host.engine.cluster().usual_autolock is None,
+            bool,
+            first=False,
+            timeout=_SOON,
+            tolerate=ELECTION_ERRORS,
+        )
     key = _inspect_swarm(host, facts)
     change = _checked_change(host, facts, policy=policy, due=due)
     _key_file(host, key, known_keys, timeout=0)  # whatever fails here would fail after the change too
     copied = params["keep_key_file"] is True and not host.check and kept_key.keep(host.state.path)
+    if params["raft_key"] and not host.check:
+        copied |= kept_key.keep(host.state.path, sealed=usual_autolock(host.engine.cluster()))
     current = key
     if change != "none" and not host.check:
         with uninterrupted(), steps.step(_ATTEMPTED[change]):
@@ -166,6 +178,10 @@ def _checked_change(host: Host, facts: UnlockKeyFacts, *, policy: str, due: bool
             "Set autolock to true, or rotate to false",
         )
     change = decide(autolock=bool(facts.autolock), wanted=wanted, rotate=due)
+    if host.params["raft_key"] == "replace":
+        if change != "none":
+            raise Refused(_ATTEMPTED[change], "the raft keys are to be replaced too", "Use a task for each change")
+        change = "replace_raft_key"
     require_kept(
         change=change,
         current=facts.unlock_key_fingerprint,
@@ -190,7 +206,12 @@ def _change(host: Host, change: str, key: str) -> str:
     if change == "disable":
         host.engine.set_autolock(False)
         return ""
-    if change == "enable":
+    if change == "replace_raft_key":
+        has_autolock = usual_autolock(host.engine.cluster())
+        replace_raft_keys(host.engine)
+        if not has_autolock:
+            return ""
+    elif change == "enable":
         host.engine.set_autolock(True)
     else:
         host.engine.rotate_unlock_key()
@@ -217,8 +238,13 @@ def _current_key(host: Host) -> str:
 
 
 def _key_file(host: Host, key: str, known: t.Sequence[bytes], *, timeout: float) -> KeyFile:
-    """Poll this manager's key file until only the current key decrypts it, or the timeout expires."""
+    """Poll this manager's key file until only the current key decrypts it, or the timeout expires.
+
+    With the options raft_key and former_raft_key, it must also have a single raft key, and not the former one.
+    """
     current = [node_keys.parse_unlock_key(key)] if key else []
+    former = host.params["former_raft_key"]
+    checks_raft_key = former or host.params["raft_key"] == "prepare"
     expected = [node_keys.fingerprint(kek) for kek in current]
 
     def inspect() -> KeyFile:
@@ -226,7 +252,11 @@ def _key_file(host: Host, key: str, known: t.Sequence[bytes], *, timeout: float)
         tried = dict.fromkeys([*current, *known]) if node_key.sealed else ()
         opened_by = [node_keys.fingerprint(kek) for kek in tried if node_keys.opens(node_key, kek)]
         proven = node_key.sealed == bool(key) and opened_by == expected
-        return KeyFile(sealed=node_key.sealed, kek_version=node_key.kek_version, opened_by=opened_by, proven=proven)
+        is_readable = proven and not node_key.is_replacing_raft_dek
+        raft_key = node_keys.raft_key_fingerprint(node_key, *current) if is_readable else None
+        if checks_raft_key and raft_key in (None, former):
+            proven = False
+        return KeyFile(node_key.sealed, node_key.kek_version, opened_by, proven=proven, raft_key=raft_key)
 
     unread = KeyFile(sealed=False, kek_version=None, opened_by=[], proven=False)
     return watch(inspect, lambda key_file: key_file.proven, first=unread, timeout=timeout)

@@ -39,6 +39,7 @@ from ...module import Host
 from ...raft.editor.cut import append
 from ...raft.seal import RaftKeys
 from ...raft.snapshot import newest_snapshot_index
+from ...raft.store import RaftContents
 from ...raft.workloads import StoredWorkloads, api_node, api_service, api_task, stored_workloads
 from ...results.forced_cluster import Peer, RecoveryFindings, ReplacedState, TakenOver
 from ...results.info import CONFIGURATION
@@ -64,6 +65,7 @@ from . import grace_period, settings_file
 from .changed_settings import change_settings_temporarily, put_back
 from .lone_manager import LoneManager, other_managers
 from .park import ParkingPlan
+from .revocation import Revocation, remove_expelled_nodes
 from .unpark import Unpark
 
 #: The options that concern the applications.
@@ -139,6 +141,7 @@ class ForceNewCluster:
         old_key: Unlock key of the old state, with which a roll-back unlocks it again; else empty.
         came_back: Whether the swarm came back by itself, so that no new cluster was forced.
         parking: What is done to the services of the copy; None if it has no tasks.
+        revocation: The join tokens and nodes of the copy that the new cluster does not accept.
         relocation: The addresses that the copy gets; None if it keeps its own.
         abandoned: The raft address of the copy if that does not lead to this host; else empty.
         incomplete_services: The services of the copy with a task that should run, and does not or keeps crashing.
@@ -163,6 +166,7 @@ class ForceNewCluster:
         self.old_key = ""
         self.came_back = False
         self.parking: ParkingPlan | None = None
+        self.revocation = Revocation()
         self.relocation: Relocation | None = None
         self.abandoned: list[str] = []
         self.incomplete_services: list[str] = []
@@ -261,7 +265,8 @@ class ForceNewCluster:
                 self._here = read_storage(self.host, bind_paths(map(api_service, stored.services.values())))
             self.incomplete_services = incomplete_services(stored, age)
             self.servers = archived_servers(stored)
-            self._awaits_workers = grace_period.is_needed(stored, self.params.get("lost_nodes") or ())
+            lost = [*(self.params.get("lost_nodes") or ()), *self.revocation.node_ids]
+            self._awaits_workers = grace_period.is_needed(stored, lost)
             policy = Policy.from_options(self.params)
             self.parking = ParkingPlan(
                 stored,
@@ -271,6 +276,7 @@ class ForceNewCluster:
                 hosts=hosts,
                 hostnames=self.params.get("hostnames"),
                 starts_exited_servers=self.starts_exited_servers,
+                barred=self.revocation.node_ids,
             )
         self.findings.impact = self.parking.lines() if self.parking else []
         self.host.report(self.findings)
@@ -318,6 +324,9 @@ class ForceNewCluster:
                     self.lone.open_key(self.copy, facts)
                     if self.relocation is not None:
                         facts = relocate(self.copy, facts, self._raft_keys(self.copy), self.relocation)
+                    if not other_managers(facts) and not self.revocation.is_empty:
+                        # It leads as soon as it starts, also if that is after a power cut.
+                        self.revocation.write(self.copy, self._raft_keys(self.copy))
                     self.state.replace_with(self.copy, self.aside)
                 result = self._bring_up(facts)
             except OSError as error:
@@ -379,18 +388,24 @@ class ForceNewCluster:
         elif self.copies_own_state:
             Unpark(self.host, dataclasses.replace(policy, allow_empty=False)).start_ready_tasks()
 
-    def _park(self, *, is_loaded: bool = False) -> None:
-        """Write the parking and the workers' grace period into the raft log. No other manager may ever see that log."""
+    def _park(self, *, is_loaded: bool = False, revokes: bool = False) -> None:
+        """Write the parking, the workers' grace period and, with `revokes`, the revocation into the raft log.
+
+        No other manager may ever see that log.
+        """
         entries = self.parking.entries() if self.parking else []
-        if not entries and not self._awaits_workers:
+        if not entries and not self._awaits_workers and not revokes:
             return
         with self.steps.step("park services"):
             if is_loaded:
                 self.daemon.stop()
             keys = self._raft_keys(self.state.path)
+            if revokes:
+                self.revocation.write(self.state.path, keys)
             if self._awaits_workers:
                 entries += grace_period.entries(stored_workloads(self.state.path, keys))
-            append(self.state.path, [keys.seal(entry) for entry in entries])
+            if entries:
+                append(self.state.path, [keys.seal(entry) for entry in entries])
         if is_loaded:
             self._start_inside()
 
@@ -420,11 +435,17 @@ class ForceNewCluster:
                 return None
             require_fenced(peers)
         if has_peers:
-            self._park(is_loaded=not is_outside)
+            if not is_outside:
+                self.lone.leads_alone(facts)  # refuses a living quorum, which must not meet an edited log
+            self._park(is_loaded=not is_outside, revokes=not self.revocation.is_empty)
         result = self.lone.take_over(facts)
+        self.revocation.verify(self.engine, t.cast(RaftContents, facts.contents).cluster.join_tokens.values())
         if self.parking is not None:
             remove_half_prepared(self.engine, stopped_at=stopped_at)
             hold(self.engine, self.parking.global_impact)  # notes the tasks that their restart policy leaves dead
+        if removed := remove_expelled_nodes(self.engine):
+            nodes = [node for node in result.inventory.nodes if node.id not in removed]
+            result = dataclasses.replace(result, inventory=dataclasses.replace(result.inventory, nodes=nodes))
         put_back(self.engine)  # the heartbeat, and settings that an interrupted run left changed
         if version_tuple(self.engine.version()["Version"]) < _SENDS_LOG_AT_ONCE:
             with self.steps.step("shorten the raft log"):

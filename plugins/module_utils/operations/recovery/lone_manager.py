@@ -146,7 +146,7 @@ class LoneManager:
             SwarmError: The engine has not become the leader, or the swarm differs from the stored state.
         """
         with self.steps.step("force a new cluster"):
-            if not self._leads_alone(facts):
+            if not self.leads_alone(facts):
                 state = facts.docker_state
                 addresses = {
                     "ListenAddr": state.get("ListenAddr") or "0.0.0.0:2377",
@@ -160,7 +160,7 @@ class LoneManager:
         with self.steps.step("compare"):
             return self._compare(facts)
 
-    def _leads_alone(self, facts: StateFacts) -> bool:
+    def leads_alone(self, facts: StateFacts) -> bool:
         """Whether it leads its swarm without being forced to, as the only manager of a swarm does.
 
         Where it was autolocked, it has sealed its key again by then, and no engine can force a new cluster with a

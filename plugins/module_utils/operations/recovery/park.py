@@ -68,6 +68,7 @@ class ParkingPlan:
         hosts: Those of the other hosts.
         hostnames: New host names for nodes that other hosts replace, by node ID.
         starts_exited_servers: Whether the known servers that had exited with status 0 get new tasks.
+        barred: IDs of the nodes whose certificate will be refused, so that they cannot reconnect.
     """
 
     def __init__(
@@ -80,7 +81,9 @@ class ParkingPlan:
         hosts: t.Sequence[HostStorage],
         hostnames: t.Mapping[str, str] | None = None,
         starts_exited_servers: bool = False,
+        barred: t.Container[str] = (),
     ) -> None:
+        self._barred = barred
         self._starts_exited_servers = starts_exited_servers
         self._renaming = Renaming.of(stored, hostnames or {})
         self._node_id = node_id
@@ -256,7 +259,7 @@ class ParkingPlan:
         has_stopped = host is not None and not any(
             container.running for container in host.containers_of(service["ID"], slot.number)
         )
-        return has_stopped or (node is not None and node.role == "manager")
+        return has_stopped or slot.node in self._barred or (node is not None and node.role == "manager")
 
     @functools.cached_property
     def impact(self) -> Impact:
@@ -321,6 +324,20 @@ class ParkingPlan:
                 )
             )
         return [*lines, *(self._describe_job(service, slot) for service, slot in self._jobs), *self._job_lines()]
+
+    def data_on(self, node_id: str) -> list[str]:
+        """Name the local data that services have on a node."""
+        found = []
+        for service, parking in self.parked:
+            for slot in parking.slots:
+                if slot.node == node_id and (data := self._data(service, slot)):
+                    found.append(f"{data} of {service['Spec']['Name']}")
+        parked = {service["ID"] for service, dummy in self.parked}
+        for service in self._workloads.services:
+            for task in self._workloads.active_tasks[service["ID"]]:
+                if task.node_id == node_id and service["ID"] not in parked:
+                    found += [f"{data} of {service['Spec']['Name']}" for data in self._workloads.data_of(service, task)]
+        return sorted(set(found))
 
     def left_data(self) -> list[str]:
         """Warn of each task that returns to its data, and leaves behind what it has written on another node."""

@@ -31,6 +31,7 @@ from ..keys.own_keys import with_recovered_key
 from . import settings_file
 from .changed_settings import are_changed, put_back
 from .force_new_cluster import ForceNewCluster, require_fenced
+from .revocation import expelled_nodes, remove_expelled_nodes
 
 _ATTEMPTED = "recover the swarm on this manager"
 
@@ -224,11 +225,12 @@ class Recover(ForceNewCluster):
 
     def is_untidy(self) -> bool:
         """Whether tidy() would find anything."""
-        return bool(self.state.leftovers()) or are_changed(self.engine) or settings_file.exists(self.state.path)
+        has_leftovers = bool(self.state.leftovers() or expelled_nodes(self.engine))
+        return has_leftovers or are_changed(self.engine) or settings_file.exists(self.state.path)
 
     def tidy(self) -> bool:
         """Remove an interrupted run's leftovers and undo its settings. Returns whether there were any."""
-        removed = self.state.remove_leftovers()
+        removed = [*self.state.remove_leftovers(), *remove_expelled_nodes(self.engine)]
         # A label is newer than a file, so it is undone first.
         had_label = put_back(self.engine)
         had_file = settings_file.put_back(self.engine, self.state.path)

@@ -20,16 +20,20 @@ from ...engine.survey import Survey, survey
 from ...errors import BadArchive, Refused, SwarmError, WrongKey
 from ...moment import moment_text
 from ...raft.comparison import StoreRelation, compare_stores
+from ...raft.editor.cut import commit_all
+from ...raft.store import RaftContents
 from ...results.backup_info import ReachedPoint, ReissuedCertificate
 from ...results.forced_cluster import TakenOver
 from ...results.manifest import Manifest
-from ...results.restore import ArchivedManager, ArchivedSwarm, CompletedRestore, RestoreResult
+from ...results.restore import ArchivedManager, ArchivedSwarm, CompletedRestore, RestoreResult, StoredNode
 from ...results.steps import steps_taken
 from ...state import facts as state_facts
 from ...state import node_keys, origin_record
 from ...state.relocation import raft_address
 from .force_new_cluster import ForceNewCluster, require_fenced
+from .lone_manager import other_managers
 from .obstacles import Obstacles
+from .revocation import Revocation
 
 _ATTEMPTED = "restore on this host"
 
@@ -93,6 +97,15 @@ def host_obstacles(
         )
 
 
+def _with_last_entries(opened: OpenedArchive) -> OpenedArchive:
+    """Commit the last entries of a swarm's only manager. Its engine would keep them, but an offline edit would not."""
+    if other_managers(opened.facts) or not opened.contents.position.uncommitted:
+        return opened
+    commit_all(opened.copy)
+    facts = state_facts.read_state(opened.copy, unlock_key=opened.unlock_key, decode=True)
+    return dataclasses.replace(opened, facts=facts, contents=t.cast(RaftContents, facts.contents))
+
+
 class Restore(ForceNewCluster):
     """One restore on this host."""
 
@@ -130,6 +143,7 @@ class Restore(ForceNewCluster):
                 opened = open_archive(archive, self.copy, unlock_keys=keys, at=params["at"])
                 self.use_key(opened.unlock_key)
                 require_own_member(opened)
+                opened = _with_last_entries(opened)
         except SwarmError as error:
             obstacles.add(error)
             if not isinstance(error, (WrongKey, Refused)):  # these leave the files that name the swarm and its managers
@@ -143,6 +157,9 @@ class Restore(ForceNewCluster):
         if not self.facts.cluster_id:
             raise obstacles.error()
         manifest = opened.manifest if opened else archive.manifest or {}
+        self.revocation = Revocation(params["rotate_join_tokens"], params["remove_nodes"], params["replaced_nodes"])
+        if opened:
+            obstacles.add(*self._unknown_nodes(opened))
         with self.steps.step("check this host"):
             found = survey(self.engine)
             self._check_host(found, manifest, obstacles)
@@ -164,7 +181,8 @@ class Restore(ForceNewCluster):
             autolock=bool(self.facts.autolock),
             certificate_reissued=ReissuedCertificate(**opened.reissued) if opened.reissued else None,
             point=ReachedPoint.of(opened.point) if opened.point else None,
-            revoked_join_tokens=self._revoked_join_tokens(opened, found),
+            revoked_join_tokens=[] if self.revocation.join_tokens else self._revoked_join_tokens(opened, found),
+            nodes=self._stored_nodes(opened),
             incomplete_services=self.incomplete_services,
             servers=self.servers,
             impact=self.findings.impact or [],
@@ -173,6 +191,25 @@ class Restore(ForceNewCluster):
             steps=steps_taken(self.steps),
         )
         return self._checked
+
+    def _unknown_nodes(self, opened: OpenedArchive) -> t.Iterator[Refused]:
+        """Refuse to revoke the restored manager, or a node that the archive lacks."""
+        others = {node.id for node in opened.contents.of_kind("nodes")} - {self.facts.node_id}
+        if unknown := [node_id for node_id in self.revocation.node_ids if node_id not in others]:
+            cause = f"the archive has no node {', '.join(unknown)} besides the manager that is restored"
+            yield Refused(_ATTEMPTED, cause, "Give the IDs of its other nodes, which check mode returns")
+
+    def _stored_nodes(self, opened: OpenedArchive) -> list[StoredNode]:
+        return [
+            StoredNode(
+                id=node.id,
+                hostname=node.name,
+                role=node.facts["role"],
+                address=node.facts["address"],
+                data=self.parking.data_on(node.id) if self.parking else [],
+            )
+            for node in opened.contents.of_kind("nodes")
+        ]
 
     def _check_host(self, found: Survey, manifest: t.Mapping[str, t.Any], obstacles: Obstacles) -> None:
         facts = self.facts

@@ -16,6 +16,7 @@ from ...state.facts import StateFacts
 from ...state.node_keys import unlock_key_text
 from ..recovery.force_new_cluster import ForceNewCluster
 from ..recovery.recover import require_down
+from ..recovery.revocation import Revocation
 from .diagnosis import Diagnosis
 from .protection import protect_state, set_network_database_aside
 from .stored import ATTEMPTED
@@ -57,10 +58,17 @@ class RepairAlone(ForceNewCluster):
             set_network_database_aside(self.host, self._diagnosis)
         # A repair keeps the address. The role warns if that no longer leads to this host.
         self.lone.addresses = {*self.lone.addresses, host_of(facts.address or "")}
+        self.revocation = Revocation(join_tokens=loss is not None and loss.drops_committed)
         try:
-            return self.replace_state()[1].quarantine
+            replaced = self.replace_state()[1]
         finally:
             suspension.resume(self.aside)
+        if self.revocation.join_tokens:
+            self.host.warn(
+                "Both join tokens were replaced, because a lost log entry may have revoked them. "
+                "Put the new ones into your scripts and host templates"
+            )
+        return replaced.quarantine
 
     def _require_consent(self, loss: Loss | None) -> None:
         if loss is not None and loss.drops_committed and not self.params["allow_dropping_committed"]:

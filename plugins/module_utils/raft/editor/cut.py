@@ -19,7 +19,7 @@ from ...host.disk import sync_directory, sync_tree
 from ..protobuf import Region, message
 from ..seal import RaftKeys
 from ..snapshot import keep_one_member, snapshots
-from ..store import CHANGES, MEMBERS, Log, RaftMember, position
+from ..store import CHANGES, MEMBERS, Log, RaftMember, RaftPosition, position
 from ..wal import ENTRY, HARD_STATE, METADATA, SNAPSHOT, records, segments_from
 from .segments import metadata_of, segment_name, write_segment
 
@@ -85,15 +85,26 @@ def append(state_dir: Path, added: t.Sequence[bytes]) -> None:
     entries, so a new cluster must be forced before this log meets one.
     """
     found = position(state_dir)
+    _append_after(state_dir, found, found.commit_index, added)
+
+
+def commit_all(state_dir: Path) -> None:
+    """Mark every entry as committed, as the only manager of a swarm does when it starts."""
+    found = position(state_dir)
+    _append_after(state_dir, found, found.last_index, [])
+
+
+def _append_after(state_dir: Path, found: RaftPosition, kept: int, added: t.Sequence[bytes]) -> None:
+    """Add a segment whose entries follow the index `kept`, and which commits all up to its end."""
     last = segments_from(state_dir, None)[-1]
     end = crc = 0
     for record in records(last, crc=0, is_last=True):
         end = record.end
         crc = record.crc
     content = [(METADATA, metadata_of(last))]
-    for index, data in enumerate(added, found.commit_index + 1):
+    for index, data in enumerate(added, kept + 1):
         content.append((ENTRY, message((1, CHANGES), (2, found.term), (3, index), (4, data))))
-    content.append((HARD_STATE, message((1, found.term), (2, 0), (3, found.commit_index + len(added)))))
+    content.append((HARD_STATE, message((1, found.term), (2, 0), (3, kept + len(added)))))
     written = last.path.with_name("appended.tmp")
     written.touch(mode=0o600)
     write_segment(written, content, crc)

@@ -15,6 +15,8 @@ class RestoreOptions:
     nodes: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     at: str = ""
     rotate_unlock_key: bool = True
+    rotate_join_tokens: bool = True
+    keep_nodes: list[str] = dataclasses.field(default_factory=list)
     confirmed: bool = False
     lost_managers: list[str] = dataclasses.field(default_factory=list)
     replace_state: bool = False

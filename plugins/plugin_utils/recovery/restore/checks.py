@@ -76,6 +76,7 @@ class RestoreChecks:
             *map(detail, description.worker_restarts(checked, self.play.latest("swarm_workers_group"))),
             *(checked.point.summary if checked.point else ()),
             *checked.impact,
+            *description.token_lines(self.play),
             *(restore.trust or [description.trust_notice(self.play, manifest)]),
         ]
         restore.intent = description.intent(self.restoration, checked, self.play.everybody()[host].state, self.play.now)

@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.restore impo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.rotation import ROTATE_KEY, SET_ESCROW
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfos
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import to_do, warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.restore import RestoreOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.gossip import MAY_RESTART
 from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore.model import (
@@ -88,8 +89,24 @@ def outcome(source: str, *, applied_archive: bool, was_restored: bool, restored_
 
 
 def trust_notice(play: Play, manifest: Manifest | None) -> str:
-    """Mention credentials that may have been revoked, where nothing shows whether they were."""
-    return f"The root CA and join tokens return too. If you have rotated them since, {_renewal(play, manifest)}"
+    """Mention the archived credentials that stay valid, where nothing shows whether they were revoked."""
+    kept = "root CA stays" if play.options_for(RestoreOptions).rotate_join_tokens else "root CA and join tokens stay"
+    return f"The archived {kept} valid. If a key or a manager may be compromised, {_renewal(play, manifest)}"
+
+
+def token_lines(play: Play) -> list[str]:
+    """Announce the new join tokens."""
+    if not play.options_for(RestoreOptions).rotate_join_tokens:
+        return []
+    return ["Will replace both join tokens. To keep the archived ones, add -e restore_rotate_join_tokens=false"]
+
+
+def revocation_verdict(restoration: Restoration, restore: RestorePlan) -> t.Iterator[str]:
+    """Say in the verdict what the restored swarm no longer accepts."""
+    if restoration.options.rotate_join_tokens:
+        yield "  Both join tokens are new. Put them into your scripts and host templates."
+    if restore.removed_nodes:
+        yield f"  Removed, because the inventory lacks them: {', '.join(sorted(restore.removed_nodes.values()))}."
 
 
 def _renewal(play: Play, manifest: Manifest | None) -> str:
@@ -108,13 +125,15 @@ def trust_warnings(play: Play, manifest: Manifest | None, restored: RestoreResul
         if info.cluster_id == restored.cluster_id and info.state_directory.root_ca_sha256 not in (None, archived_ca)
     ]
     if archived_ca and with_other_ca:
-        revoked = f"a revoked root CA and its join tokens (another root CA was found on {', '.join(with_other_ca)})"
+        revoked = f"a revoked root CA (another one was found on {', '.join(with_other_ca)})"
+        means = "its key or a certificate of it"
     elif restored.revoked_join_tokens:
         revoked = " and ".join(f"a revoked {role} join token" for role in restored.revoked_join_tokens)
+        means = "such a token"
     else:
         return []
     remedy = _renewal(play, manifest)
-    return [warning(f"the archive brings back {revoked}. Whoever has such a token can join, so {remedy}")]
+    return [warning(f"the archive brings back {revoked}. Whoever has {means} can join, so {remedy}")]
 
 
 def caveats(restoration: Restoration, restore: RestorePlan) -> t.Iterator[str]:

@@ -91,6 +91,7 @@ class ArchiveComparison(Plan):
     preview: bool = False  #: whether the plan needs to know what bringing the other nodes back would change
     check_point: bool = False  #: whether to compare the running swarm with restore_at before a plan that ends the run
     successors: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the nodes that each host replaces
+    left_out: list[str] = dataclasses.field(default_factory=list)  #: IDs of the nodes that the user maps to no host
     hostnames: dict[str, str] = dataclasses.field(default_factory=dict)  #: their new host names, by node ID
     merged: dict[str, NodeSettings] = dataclasses.field(default_factory=dict)  #: for hosts that replace several
     joins: dict[str, Role] = dataclasses.field(default_factory=dict)  #: the hosts that will join
@@ -115,6 +116,10 @@ class RestorePlan(Plan):
     #: Fingerprints of unlock keys that an earlier run may have restored in place of the manifest's.
     other_keys: list[str] = dataclasses.field(default_factory=list)
     trust: list[str] = dataclasses.field(default_factory=list)  #: warnings of revoked credentials, for the report
+    removed_nodes: dict[str, str] = dataclasses.field(default_factory=dict)  #: the names of those to remove, by ID
+    replaced_nodes: list[str] = dataclasses.field(
+        default_factory=list
+    )  #: IDs of those that only lose their certificate
     newer_archive: str = ""  #: the warning of an archive that is newer than the recovery point, for the report
 
 

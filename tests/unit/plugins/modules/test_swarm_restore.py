@@ -28,6 +28,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     raft_contents,
     raft_newest_entry,
     raft_position,
+    raft_revocation,
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
@@ -59,6 +60,7 @@ def world(tmp_path: Path, api: FakeApi, clock: Clock, monkeypatch: pytest.Monkey
     monkeypatch.setattr(raft_store, "position", raft_position)
     monkeypatch.setattr(wal, "newest_entry", raft_newest_entry)
     monkeypatch.setattr(raft_store, "contents", raft_contents)
+    monkeypatch.setattr(force_new_cluster.Revocation, "write", raft_revocation)
     monkeypatch.setattr(state_directory.StateDir, "require_room", lambda self, archives=None: None)
     archive = run_module(swarm_backup.main, directory=str(tmp_path / "backups"))["archive"]
     hosts.append(FakeHost(tmp_path / "docker", api, node="fresh"))

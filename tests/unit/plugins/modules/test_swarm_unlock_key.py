@@ -56,6 +56,7 @@ def test_without_options_it_only_looks(host: FakeHost, run_module: RunModule) ->
     result = run_module(module.main, unlock_keys=[OTHER_UNLOCK_KEY])
     assert (result["changed"], result["change"], result["autolock"]) == (False, "none", True)
     assert result["unlock_key_fingerprint"] == result["previous_fingerprint"] == FINGERPRINT
+    assert result["key_file"].pop("raft_key").startswith("rk1:")
     assert result["key_file"] == {"sealed": True, "kek_version": 18, "opened_by": [FINGERPRINT], "proven": True}
     assert result["cluster_id"] == "blue"
     assert "unlock_key" not in result
@@ -131,7 +132,9 @@ def test_a_new_key_that_is_not_told_is_an_error_without_a_key(host: FakeHost, ru
 
 
 def test_enable_and_disable(open_host: FakeHost, run_module: RunModule) -> None:
-    assert run_module(module.main)["key_file"] == {"sealed": False, "kek_version": 18, "opened_by": [], "proven": True}
+    key_file = run_module(module.main)["key_file"]
+    assert key_file.pop("raft_key").startswith("rk1:")
+    assert key_file == {"sealed": False, "kek_version": 18, "opened_by": [], "proven": True}
     on = run_quietly(run_module, autolock=True, rotate=True, return_key=True)
     assert (on["change"], on["autolock"], on["previous_fingerprint"]) == ("enable", True, None)
     assert (on["unlock_key"], on["unlock_key_fingerprint"]) == (UNLOCK_KEY, FINGERPRINT)

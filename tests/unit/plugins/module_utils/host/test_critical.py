@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.host import critical
 from ansible_collections.quorate.swarm.plugins.module_utils.host.critical import Steps, uninterrupted
 
 SIGNALS = [signal.SIGHUP, signal.SIGTERM, signal.SIGINT]
@@ -68,3 +69,14 @@ def test_the_step_that_failed_is_noted_too() -> None:
     with pytest.raises(ValueError, match="broken"), steps.step("start"):
         raise ValueError("broken")
     assert [entry["step"] for entry in steps.taken] == ["start"]
+
+
+@pytest.mark.parametrize(("block", "printed"), [("pass", ""), ("1 / 0", ""), ("os.kill(os.getpid(), 9)", "finished")])
+def test_a_child_finishes_only_the_work_of_a_killed_process(block: str, printed: str) -> None:
+    script = (
+        f"import os, runpy\nguard = runpy.run_path({critical.__file__!r})['finished_if_killed']\n"
+        f"with guard(lambda: os.write(1, b'finished')): {block}"
+    )
+    ended = subprocess.run([sys.executable, "-S", "-c", script], capture_output=True, text=True, check=False)
+    assert ended.stdout == printed
+    assert (ended.returncode == 0) == (block == "pass")

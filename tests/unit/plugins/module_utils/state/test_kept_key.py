@@ -14,7 +14,12 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import creation
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.workloads import stored_workloads
 from ansible_collections.quorate.swarm.plugins.module_utils.state import kept_key, node_keys
+from ansible_collections.quorate.swarm.tests.unit import real_states
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     KEY,
     NODE_KEY,
@@ -112,3 +117,22 @@ def test_a_symbolic_link_in_the_way_is_not_followed(state: Path) -> None:
 def test_a_file_that_is_not_there_is_told(tmp_path: Path) -> None:
     with pytest.raises(Refused, match="Set state_directory"):
         kept_key.keep(tmp_path)
+
+
+def test_the_key_is_found_after_the_raft_key_was_replaced(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The swarm had no autolock, so the copy needs no key. The former raft key does not open the snapshot any more."""
+    real_states.use_small_segments(monkeypatch)
+    state = real_states.lay_out("28.5-snapshot", tmp_path / "swarm").path
+    assert kept_key.keep(state, sealed=False)
+    keys = node_keys.raft_keys(node_keys.parse_node_key((state / NODE_KEY).read_bytes()))
+    (cluster,) = stored_workloads(state, keys).clusters.values()
+    locked = cluster.replaced({9: [message((1, b"swarm-manager"), (3, NEW))]})
+    append(state, [keys.seal(creation("clusters", locked))])
+    (state / NODE_KEY).write_bytes(node_key_pem(OTHER_UNLOCK_KEY))
+
+    def unreadable(*dummy: object) -> None:
+        raise BadArchive("read the snapshot", "no key decrypts it")
+
+    monkeypatch.setattr(raft_store, "contents", unreadable)
+    monkeypatch.setattr(kept_key, "salvage", unreadable)
+    assert kept_key.lost_key(state, []) == NEW

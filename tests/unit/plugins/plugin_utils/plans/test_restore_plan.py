@@ -184,8 +184,8 @@ def test_a_worker_is_not_fenced_whatever_its_group(host: str, state: str) -> Non
     [
         (worker(root_ca="new"), [], "WARNING: the archive brings back a revoked root CA"),
         (worker(), ["manager"], "WARNING: the archive brings back a revoked manager join token"),
-        (worker(), [], "If you have rotated them since"),
-        (worker(of="red", root_ca="new"), [], "If you have rotated them since"),
+        (worker(), [], "The archived root CA stays valid"),
+        (worker(of="red", root_ca="new"), [], "The archived root CA stays valid"),
     ],
 )
 def test_revoked_credentials_are_named(survivor: Json, tokens: list[str], words: str) -> None:

@@ -332,3 +332,10 @@ def test_a_standby_task_equals_the_task_that_the_engine_made(store, parkings):
     (slot,) = store.parking().slots
     tasks = store.read().tasks
     assert fields(tasks[slot.standby]) == fields(tasks[slot.task])
+
+
+@pytest.mark.parametrize("replicas", [1, None], ids=["parked", "global"])
+def test_the_data_on_a_node_is_named(store, replicas):
+    set_mode(store, replicas=replicas)
+    assert store.plan().data_on(store.node_id) == ["volume data1 of web"]
+    assert store.plan().data_on("another") == store.plan(disposable=("data*",)).data_on(store.node_id) == []

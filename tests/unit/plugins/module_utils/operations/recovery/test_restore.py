@@ -40,6 +40,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.state import directo
 from ansible_collections.quorate.swarm.tests.unit.controller import as_json
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import NO_DECISION, FakeApi, api_info, in_turn
 from ansible_collections.quorate.swarm.tests.unit.fake_host import (
+    JOIN_TOKEN,
     KEY,
     NODE_KEY,
     OTHER_UNLOCK_KEY,
@@ -51,6 +52,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_host import (
     raft_likeness,
     raft_newest_entry,
     raft_position,
+    raft_revocation,
 )
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
@@ -63,6 +65,9 @@ OPTIONS: dict[str, Any] = {
     "reissue_certificate": "auto",
     "replace_state": False,
     "allow_other_cluster": False,
+    "rotate_join_tokens": True,
+    "remove_nodes": [],
+    "replaced_nodes": [],
     "wait_timeout": 20,
     "dead_man_timeout": 600,
 }
@@ -259,6 +264,7 @@ def world(tmp_path: Path, api: FakeApi, clock: Clock, monkeypatch: pytest.Monkey
     monkeypatch.setattr(raft_store, "position", raft_position)
     monkeypatch.setattr(wal, "newest_entry", raft_newest_entry)
     monkeypatch.setattr(raft_store, "contents", raft_contents)
+    monkeypatch.setattr(force_new_cluster.Revocation, "write", raft_revocation)
     monkeypatch.setattr(module, "compare_stores", raft_likeness)
     world.back_up()
     return world
@@ -288,6 +294,7 @@ def test_a_swarm_is_restored_in_order(world: World, clock: Clock) -> None:
         "start outside the swarm",
         "uncover the state",
         "look for other managers once more",
+        "park services",
         "force a new cluster",
         "wait for the leader",
         "compare",
@@ -522,14 +529,14 @@ def test_the_only_manager_of_a_swarm_leads_by_itself(world: World, key: str) -> 
 def test_where_nothing_can_be_mounted_the_engine_is_awaited(world: World) -> None:
     world.host.mounts = False
     world.make()
-    assert world.effects == [effect for effect in DONE if effect not in ("cover", "uncover")]
+    assert world.effects == ["arm", "stop", "swap", "start", "stop", "start", *DONE[len(STARTED) :]]
 
 
 def test_an_engine_that_finds_its_swarm_all_the_same_is_awaited(world: World) -> None:
     """It has mounts of its own, say."""
     world.host.sees_mounts = False
     world.make()
-    assert world.effects == [*STARTED, "start", *DONE[len(STARTED) :]]
+    assert world.effects == [*STARTED, "start", "stop", "start", *DONE[len(STARTED) :]]
 
 
 def test_a_living_quorum_that_the_fence_did_not_see_is_left_alone(world: World) -> None:
@@ -1092,3 +1099,41 @@ def test_no_manager_is_probed_for_a_sealed_archive_that_names_no_swarm(autolocke
     )
     refused(autolocked, WrongKey, allow_missing_manifest=True)
     assert autolocked.asked == []
+
+
+@pytest.mark.parametrize("rotates", [True, False])
+def test_the_join_tokens_are_new_unless_they_are_to_stay(world: World, rotates: bool) -> None:
+    world.make(rotate_join_tokens=rotates)
+    assert (world.host.store["join_token"] != JOIN_TOKEN) == rotates
+
+
+def test_an_only_manager_has_its_new_tokens_before_its_state_is_in_place(world: World) -> None:
+    world.archive.unlink()
+    world.back_up(managers=1, node="m1")
+    world.host.addresses[0] = "192.0.2.1"
+    seen = []
+    world.host.state.before["swap"] = lambda: seen.append(json.loads((world.prepared.copy / WAL).read_text()))
+    world.make()
+    assert [store["join_token"] != JOIN_TOKEN for store in seen] == [True]
+
+
+def test_a_swarm_that_comes_up_with_a_former_token_is_rolled_back(world: World) -> None:
+    world.host.on_force = lambda store: store.update(join_token=JOIN_TOKEN)
+    with pytest.raises(EngineError, match="it still has a former join token"):
+        world.make()
+    assert world.host.condition == "inactive"
+
+
+def test_only_the_nodes_to_remove_lose_their_entry(world: World) -> None:
+    result = world.make(remove_nodes=["id-w1"], replaced_nodes=["id-m3"])
+    assert [node["ID"] for node in world.host.store["nodes"]] == ["id-m1", "id-m2", "id-m3"]
+    assert [node["id"] for node in result["inventory"]["nodes"]] == ["id-m1", "id-m2", "id-m3"]
+    assert {"id": "id-w1", "hostname": "w1", "role": "worker", "address": "192.0.2.101", "data": []} in result["nodes"]
+
+
+@pytest.mark.parametrize("option", ["remove_nodes", "replaced_nodes"])
+@pytest.mark.parametrize("node_id", ["id-m2", "w1"])
+def test_the_own_node_or_an_unknown_one_cannot_be_revoked(world: World, option: str, node_id: str) -> None:
+    with pytest.raises(Refused, match=f"the archive has no node {node_id} besides"):
+        world.make(**{option: [node_id]})
+    assert world.effects == []

@@ -18,6 +18,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.severity import severities_entry
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.setup_review import review_setup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
@@ -51,7 +52,18 @@ ARGUMENTS: Json = {
     "step": {
         "type": "str",
         "required": True,
-        "choices": ["prepare", "store", "copy", "read", "read_each", "read_part", "record", "status", "remove"],
+        "choices": [
+            "review",
+            "prepare",
+            "store",
+            "copy",
+            "read",
+            "read_each",
+            "read_part",
+            "record",
+            "status",
+            "remove",
+        ],
     },
     "ids": {"type": "list", "elements": "str", "default": []},
     "with_retired": {"type": "bool", "default": False},
@@ -65,6 +77,7 @@ ARGUMENTS: Json = {
     "archive": {"type": "str", "default": ""},
     "cluster_ids": {"type": "list", "elements": "str", "default": []},
     "swarms": {"type": "list", "elements": "dict", "default": []},
+    "hosts": {"type": "list", "elements": "str", "default": []},
     "with_archive": {"type": "bool", "default": False},
 }
 
@@ -84,6 +97,8 @@ class ActionModule(ActionBase):
 
     def _result_of(self, args: Json, settings: Settings) -> Json:
         try:
+            if args["step"] == "review":
+                return dict(encode(review_setup(settings, check_mode=self._task.check_mode)))
             catalog = Catalog(
                 _repository_for(args["step"], settings), needs_all_points=_needs_all_points(args["step"], settings)
             )
@@ -106,8 +121,15 @@ class ActionModule(ActionBase):
         if step == "prepare":
             known = _known_places(args, settings)
             others = other_repositories(settings, catalog.repository)
+            labels = _labels(swarm for swarm in args["swarms"] if swarm["id"] in args["cluster_ids"])
             return storing.open_repository(
-                catalog, args["cluster_ids"], check_mode=check_mode, known=known, secondaries=others
+                catalog,
+                args["cluster_ids"],
+                check_mode=check_mode,
+                known=known,
+                secondaries=others,
+                hosts=args["hosts"],
+                labels=labels,
             )
         if step == "remove":
             return pruning.remove_points(catalog, args["ids"], cluster_ids, check_mode=check_mode)

@@ -13,7 +13,6 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
-    COPIES,
     USE_COPY,
     copies_of,
     main_repository,
@@ -68,7 +67,7 @@ def _all_repositories(settings: Settings) -> list[tuple[str, str, Repository | S
 
     An invalid repository, such as one without its password file, does not hide the others.
     """
-    copies = [(copy.label, copy.selector, copy.parsed) for copy in copies_of(settings.get(COPIES))]
+    copies = [(copy.label, copy.selector, copy.parsed) for copy in copies_of(settings)]
     if not settings.get(MAIN):
         return copies
     try:

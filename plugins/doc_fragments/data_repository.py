@@ -12,7 +12,8 @@ options:
   repository:
     description:
       - Address of the restic repository with the volumes, as this host reaches it.
-      - Without this option and O(environment), the task uses the volumes of C(swarm_data_repository).
+      - Without this option and O(environment), the task uses C(swarm_data_repository). The host then gets only
+        its own store, and the snapshots that the task names.
     type: str
   password:
     description: Password of O(repository).
@@ -22,6 +23,14 @@ options:
     type: list
     elements: str
     default: []
+  lent:
+    description: The snapshots of other hosts that the controller lends for this task. The action sets it.
+    type: dict
+    version_added: 2.0.0
+    suboptions:
+      address: {description: The restic repository that has them., type: str, required: true}
+      password: {description: Its password., type: str, required: true}
+      snapshots: {description: "For the ID of each snapshot, the ID that it has there.", type: dict, required: true}
   transfer_timeout:
     description: Seconds that each upload, download or command in a container may take.
     type: int

@@ -145,6 +145,12 @@ options:
     type: bool
     default: false
     version_added: 2.0.0
+  store:
+    description:
+      - The host's store in C(swarm_data_repository), as the role has prepared it. It has no effect with O(repository).
+      - By default, the task uses or creates the host's store for the swarm that a tag C(swarm=ID) names.
+    type: str
+    version_added: 2.0.0
   tags:
     description: Tags for the snapshots.
     type: list
@@ -333,6 +339,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "image_snapshots": {"type": "dict", "default": {}},
     "optional_images": {"type": "list", "elements": "str", "default": []},
     "only_measure": {"type": "bool", "default": False},
+    "store": {"type": "str"},
     "tags": {"type": "list", "elements": "str", "default": []},
     "private_paths": {"type": "list", "elements": "path", "default": []},
     "time_limit": {"type": "int", "default": 0},

@@ -106,6 +106,16 @@ options:
     description: The swarm to which that data belongs.
     type: str
     version_added: 1.2.0
+  undo_ids:
+    description: The values of O(undo_id) that the stores of other hosts have. The action sets it.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
+  node_id:
+    description: The host's node. With it, O(undo) also finds the data that a release before 2.0.0 has stored.
+    type: str
+    version_added: 2.0.0
   undo:
     description:
       - An earlier O(undo_id). Each destination then gets the data that was stored under it, instead of its snapshot.
@@ -322,6 +332,8 @@ ARGUMENTS: dict[str, t.Any] = {
     "undo_id": {"type": "str"},
     "cluster_id": {"type": "str"},
     "undo": {"type": "str", "default": ""},
+    "undo_ids": {"type": "list", "elements": "str", "default": []},
+    "node_id": {"type": "str"},
     "postponed": {"type": "list", "elements": "str", "default": []},
     "routes": {
         "type": "list",

@@ -31,6 +31,7 @@ attributes:
 options:
   step:
     description:
+      - V(review) returns what must be done before the next backup, and moves repositories from their former passwords.
       - V(prepare) opens the repository, removes the locks of dead processes, and creates the repository if that is allowed.
         It returns the ledgers of O(cluster_ids).
       - V(store) writes O(manifest) and O(archive), and applies retention.
@@ -45,7 +46,7 @@ options:
       - V(remove) removes the points O(ids) with their data.
     type: str
     required: true
-    choices: [prepare, store, copy, read, read_each, read_part, record, status, remove]
+    choices: [review, prepare, store, copy, read, read_each, read_part, record, status, remove]
   ids:
     description: The points to remove. An ID may also be that of data whose point is missing.
     type: list
@@ -107,6 +108,12 @@ options:
     elements: dict
     default: []
     version_added: 1.3.0
+  hosts:
+    description: For V(prepare), the inventory names of the hosts that will upload data. Each gets a store.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
   with_archive:
     description: Also read the raft archive, into a directory on the controller that is removed when the run ends.
     type: bool

@@ -43,11 +43,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing, FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     main_repository,
     repository_in_use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.node_task import NodeTask, run_with_repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import Presentation, present
@@ -467,10 +468,16 @@ class Run:
             if name.startswith("swarm_"):
                 options = module_options(name.removeprefix("swarm_"), options, settings_of(variables))
             is_transfer = options.get("state", "restored") in ("restored", "downloaded")
+            is_transfer &= not (name == "swarm_data_backup" and check)
             if name.startswith("swarm_data_") and "transfer_timeout" in defaults_of(name) and is_transfer:
                 choose = main_repository if name == "swarm_data_backup" else repository_in_use
-                options = {**choose(settings_of(variables)).node_options(), **options}
-            answer = self._module(name, options, target, check)
+                on_node = NodeTask(choose(settings_of(variables)), target, None, check)
+                execute = functools.partial(self._module, name, host=target, check=check)
+                answer = run_with_repository(name.removeprefix("swarm_"), options, on_node, execute)
+            else:
+                answer = self._module(name, options, target, check)
+        except SwarmError as error:
+            answer = failure(error)
         except Failed as error:
             answer = {"failed": True, **error.answer}
         if acts:
@@ -595,8 +602,7 @@ def for_host(settings: Settings, host: str) -> Settings:
 def simulated_controller() -> Iterator[None]:
     """Replace what the plugins need from Ansible and restic. Every Run must take place inside this block."""
     # scrypt would take longer than all the rest of a run.
-    password = property(lambda self: f"derived from {self.password}")
-    quick_password = mock.patch.object(Repository, "node_password", password)
+    quick_password = mock.patch.object(repository, "derive_password", lambda password, part: f"{part} of {password}")
     with (
         mock.patch.object(ActionBase, "run", no_run),
         restic.installed(),

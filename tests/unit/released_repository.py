@@ -37,7 +37,9 @@ def unpacked(directory, release="1.0.0", name="repository"):
 
 
 def as_a_node(repository, address=None):
-    return DataRepository({"repository": None, **repository.node_options(address or repository.address(VOLUMES))})
+    return DataRepository(
+        {"repository": None, **repository.node_options(VOLUMES, address or repository.address(VOLUMES))}
+    )
 
 
 def recorded_tree(point, source, expected=EXPECTED):

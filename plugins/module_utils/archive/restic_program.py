@@ -270,6 +270,12 @@ class ResticProgram:
         other._stall = seconds
         return other
 
+    def with_variables(self, variables: t.Mapping[str, str]) -> ResticProgram:
+        """A copy with other values in its environment."""
+        other = copy.copy(self)
+        other._environment = {**self._environment, **variables}
+        return other
+
     def observed(self, observe: Observer) -> ResticProgram:
         """A copy that reports the traffic of a running command to a callback once a second."""
         other = copy.copy(self)

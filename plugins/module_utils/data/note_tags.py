@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tags of the snapshots in the repository of the volumes that belong to no recovery point (docs/reference/recovery_point_format.md)."""
+"""The tags of the snapshots in a store that belong to no recovery point (docs/reference/recovery_point_format.md)."""
 
 from __future__ import annotations
 
@@ -24,6 +24,11 @@ UNDO_TAG = "quorate-swarm-undo-1"
 def key_of(data: object, node_id: str = "") -> str:
     """Identifies some data of this host in a tag. Without a node ID, the host name counts."""
     return hashlib.sha256(os.fsencode(f"{node_id or os.uname().nodename} {data}")).hexdigest()[:16]
+
+
+def place_key(data: t.Iterable[t.Mapping[str, str]], node_id: str) -> str:
+    """Identifies the destination of a snapshot and its node in the tag `place=` of an undo."""
+    return key_of(", ".join(f"{part.get('kind', 'volume')} {part['source']}" for part in data), node_id)
 
 
 def store_note(restic: ResticProgram, tags: t.Iterable[str]) -> None:

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import atexit
 import copy
 import dataclasses
 import functools
 import math
 import os
 import re
+import shutil
 import tempfile
 import threading
 import typing as t
@@ -46,6 +48,14 @@ REPOSITORY_OPTIONS: dict[str, t.Any] = {
     "repository": {"type": "str"},
     "password": {"type": "str", "no_log": True},
     "environment": {"type": "list", "elements": "str", "default": [], "no_log": True},
+    "lent": {
+        "type": "dict",
+        "options": {
+            "address": {"type": "str", "required": True, "no_log": True},
+            "password": {"type": "str", "required": True, "no_log": True},
+            "snapshots": {"type": "dict", "required": True},
+        },
+    },
     "transfer_timeout": {"type": "int", "default": 21600},
     "stall_timeout": {"type": "int", "default": 0},
     "limit_upload": {"type": "int", "default": 0},
@@ -111,6 +121,11 @@ class DataRepository:
         self.cache = cache_directory(environment) / own_cache
         if own_cache:
             environment["RESTIC_CACHE_DIR"] = str(self.cache)
+        lent = params.get("lent")
+        self._lent_ids: t.Mapping[str, str] = lent["snapshots"] if lent else {}
+        self._of_loan = _loan_variables(lent, self.cache) if lent else {}
+        if lent and lent["address"] == environment.get("RESTIC_REPOSITORY"):
+            environment.update(self._of_loan)
         limits = bandwidth_options(upload=params.get("limit_upload", 0), download=params.get("limit_download", 0))
         stall = params.get("stall_timeout", 0)
         self._restic = ResticProgram(environment, timeout=total_seconds(params), options=limits, stall=stall)
@@ -183,11 +198,25 @@ class DataRepository:
     def snapshot_ids(self) -> set[str]:
         """The IDs of all snapshots. Raises as require_open() does."""
         self.require_program()
-        return set(self._restic.with_timeout(OPEN_TIMEOUT).read(["list", "snapshots", "--no-lock"]).decode().split())
+        listed = self._restic.with_timeout(OPEN_TIMEOUT).read(["list", "snapshots", "--no-lock"])
+        return {*listed.decode().split(), *self._lent_ids}
 
     def snapshots_with(self, *tags: str) -> Listing:
-        """The snapshots that have all these tags, oldest first."""
-        return self._restic.listing("--no-lock", "--tag", ",".join(tags))
+        """The snapshots that have all these tags, oldest first. Lent ones come before the others."""
+        options = ["--no-lock", "--tag", ",".join(tags)]
+        own = self._restic.listing(*options)
+        originals = {alias: original for original, alias in self._lent_ids.items()}
+        lent = self._restic.with_variables(self._of_loan).snapshots(*options) if originals else []
+        snapshots = [{**snapshot, "id": originals[snapshot["id"]]} for snapshot in lent]
+        snapshots += [snapshot for snapshot in own.snapshots if snapshot["id"] not in originals]
+        return dataclasses.replace(own, snapshots=snapshots)
+
+    def _source_of(self, snapshot: str, restic: ResticProgram) -> tuple[ResticProgram, str]:
+        """Direct restic to the repository that has a snapshot, and return it with the ID that the snapshot has there."""
+        for original, alias in self._lent_ids.items():
+            if original.startswith(snapshot):
+                return restic.with_variables(self._of_loan), alias
+        return restic, snapshot
 
     def missing_snapshots(self, ids: t.Iterable[str]) -> set[str]:
         """Those of these full IDs that the repository lacks. Raises as require_open() does."""
@@ -282,7 +311,8 @@ class DataRepository:
 
     def list_tree(self, snapshot: str, paths: t.Sequence[Path], output: t.IO[bytes]) -> None:
         """Write a line of JSON for the snapshot, and one for each entry at or below these absolute paths in it."""
-        self._restic.run(["ls", "--json", "--no-lock", "--recursive", snapshot, *map(str, paths)], output=output)
+        restic, snapshot = self._source_of(snapshot, self._restic)
+        restic.run(["ls", "--json", "--no-lock", "--recursive", snapshot, *map(str, paths)], output=output)
 
     def restore_tree(
         self, snapshot: str, directory: Path, paths: t.Sequence[Path] = (), *, verify: bool = False
@@ -293,8 +323,9 @@ class DataRepository:
         options += [f"--include={literal(str(path))}" for path in paths]
         if self._lacks_the_labels_of(directory, snapshot):
             options.append(f"--exclude-xattr={selinux.LABEL}")  # instead of one error for each file
+        restic, snapshot = self._source_of(snapshot, self._downloading())
         try:
-            self._downloading().run(["restore", "--quiet", "--no-lock", *options, f"--target={directory}", snapshot])
+            restic.run(["restore", "--quiet", "--no-lock", *options, f"--target={directory}", snapshot])
         except ResticFailed as error:
             if not selinux.only_attributes_were_kept(error.messages):
                 raise
@@ -312,15 +343,17 @@ class DataRepository:
         """
         if self._version < _EXCLUDE_XATTR or not selinux.labels_files(directory):
             return False
-        return not selinux.has_labels(self._restic.read(["cat", "--no-lock", "tree", f"{snapshot}:/"]))
+        restic, snapshot = self._source_of(snapshot, self._restic)
+        return not selinux.has_labels(restic.read(["cat", "--no-lock", "tree", f"{snapshot}:/"]))
 
     def restore_stream(self, snapshot: str, target: t.IO[bytes]) -> None:
-        restic = self._downloading().with_stall(self._stream_stall)
+        restic, snapshot = self._source_of(snapshot, self._downloading().with_stall(self._stream_stall))
         restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{STREAM}"], output=target)
 
     def read_all(self, snapshot: str, entry: str, output: t.IO[bytes] | None = None) -> None:
         """Download and decrypt all content of a snapshot, which restic compares with its hashes. Only `output` gets it."""
-        self._downloading().run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{entry}"], output=output)
+        restic, snapshot = self._source_of(snapshot, self._downloading())
+        restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{entry}"], output=output)
 
     def _downloading(self) -> ResticProgram:
         """The restic program with a progress display for a download.
@@ -340,6 +373,17 @@ class DataRepository:
     @property
     def _backup(self) -> list[str]:
         return ["backup", "--json", "--quiet", *([f"--tag={','.join(self._tags)}"] if self._tags else [])]
+
+
+def _loan_variables(lent: t.Mapping[str, t.Any], cache: Path) -> dict[str, str]:
+    """The variables with which restic reads a loan. Its cache is of no use afterwards, because each loan has its own key."""
+    directory = cache / "quorate-swarm-loan"
+    atexit.register(shutil.rmtree, directory, ignore_errors=True)
+    return {
+        "RESTIC_REPOSITORY": lent["address"],
+        "RESTIC_PASSWORD": lent["password"],
+        "RESTIC_CACHE_DIR": str(directory),
+    }
 
 
 def parse_listed_node(line: bytes) -> dict[str, t.Any] | None:

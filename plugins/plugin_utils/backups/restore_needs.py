@@ -32,13 +32,9 @@ def unlock_key_lines(play: Play, manifest: Manifest | None) -> t.Iterator[str]:
 
 
 def password_line(place: RepositorySummary) -> str:
-    if place.generated_password_file:
-        return (
-            f"A restore from {place.label} needs the generated password in {place.generated_password_file}. "
-            "Keep a copy outside the controller"
-        )
-    secrets = "password" if place.directory else "password and its credentials"
-    return f"A restore from {place.label} needs its {secrets}. Keep a copy outside the controller"
+    password = "its password" if place.has_own_password else "swarm_backup_password"
+    secrets = password if place.directory else f"{password} and its credentials"
+    return f"A restore from {place.label} needs {secrets}. Keep a copy outside the controller"
 
 
 def archive_copy_lines(play: Play, destinations: t.Iterable[CopyDestination]) -> t.Iterator[str]:

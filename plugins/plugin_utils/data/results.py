@@ -27,11 +27,11 @@ class RepositorySummary:
 
     label: str = ""
     directory: str = ""  #: on the controller; empty for a remote backend
-    generated_password_file: str = ""
+    has_own_password: bool = False
 
     @classmethod
     def of(cls, repository: Repository) -> RepositorySummary:
-        return cls(repository.label, repository.local_path, repository.generated_password_file)
+        return cls(repository.label, repository.local_path, repository.has_own_password)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -44,6 +44,8 @@ class OpenedRepository:
     reminders: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: of the newest point, by cluster ID
     images: dict[str, list[SavedImage]] = dataclasses.field(default_factory=dict)  #: of the newest point, by cluster ID
     free: int | None = None  #: bytes; known only for a directory
+    stores: dict[str, str] = dataclasses.field(default_factory=dict)  #: into which each host stores its data
+    password_change: str = ""  #: the line that reports one
 
 
 @dataclasses.dataclass

@@ -96,6 +96,9 @@ class BackupDataPlan(Plan):
     managers: dict[str, str]  #: the cluster ID of each manager that is archived
     directories: dict[str, str]  #: where it keeps that archive
     run: Run
+    uploading: dict[str, list[str]] = dataclasses.field(
+        default_factory=dict
+    )  #: by manager, the hosts that need a store
     searches: dict[str, list[str]] = dataclasses.field(
         default_factory=dict
     )  #: the bind mounts that each host looks for
@@ -192,6 +195,7 @@ def plan(play: Play) -> BackupDataPlan:
     for point in points:
         decided.managers[point.manager] = point.cluster_id
         decided.directories[point.manager] = point_directory(point.shared.swarm_backup_directory)
+        decided.uploading[point.manager] = point.uploading_hosts
         decided.searches.update(point.selection.searches)
         if play.check:
             decided.lines += plan_lines(point)
@@ -234,7 +238,9 @@ def manifests(play: Play) -> ManifestsPlan:
         fingerprints = [reminder.fingerprint for reminder in _reminders(play, point)]
         decided.steps[point.manager] = dataclasses.replace(manifest, reminders=fingerprints)
         if archived := _archive_manifest(play, point):
-            decided.sheets[point.manager] = facts_of(play, point.selection.swarm.swarm, archived)
+            decided.sheets[point.manager] = facts_of(
+                play, point.selection.swarm.swarm, archived, _opened_repository(play, point).stores
+            )
     return decided
 
 
@@ -404,6 +410,8 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         summary.lines.append(f"Will {'create' if opened.changed else 'use'} the repository {opened.place.label}")
     elif opened.changed:
         summary.lines.append("Created a new repository. If you expected earlier points, check swarm_data_repository")
+    if opened.password_change:
+        summary.lines.append(opened.password_change)
     notes = [
         *opened.notes,
         *new.selection.notes,

@@ -5,16 +5,16 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import NODE_KEYS
 from ansible_collections.quorate.swarm.plugins.module_utils.results.requirements import RequirementsResult, RouteResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import parse_copy_entry
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import copies_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import names_directory
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, prefixed, warning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.setup_review import SetupReview
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import detail, prefixed, to_do, warning
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
@@ -30,6 +30,7 @@ class PreparePlan(Plan):
     steps: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: the optional programs, by host
     may_move_data: list[str] = dataclasses.field(default_factory=list)  #: the hosts that should have rsync
     with_data: list[str] = dataclasses.field(default_factory=list)  #: the hosts that must reach the data repository
+    reviewing: list[str] = dataclasses.field(default_factory=list)  #: one host for each set of backup destinations
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,6 +46,7 @@ def plan(play: Play) -> PreparePlan:
     """Give each host the optional programs that the configured copies and data backups need there."""
     decided = PreparePlan(steps={host: [] for host in play.hosts})
     programs: set[tuple[str, str]] = set()
+    destinations = []
     for host in play.hosts:
         site = play.adopt_settings([host], must_agree=False).shared
         managers = play.groups.get(site.swarm_managers_group, ())
@@ -53,13 +55,14 @@ def plan(play: Play) -> PreparePlan:
             decided.may_move_data.append(host)
         if host in nodes and (site.swarm_data_repository or site.swarm_data_use_copy):
             decided.with_data.append(host)
+        own = [_without_node_access(site.swarm_data_repository), site.swarm_data_copies, site.swarm_copies]
+        if host in managers and any(own) and own not in destinations:
+            destinations.append(own)
+            decided.reviewing.append(host)
         programs.update(_programs_of_copies(site, [host] if host in managers else []))
         programs.update(_programs_of_data(site, [host] if host in nodes else []))
     for host, program in sorted(programs):
-        if program == "rclone":
-            use = "swarm_data_copies" if play.shared.swarm_data_copies else "the directory of swarm_data_repository"
-            decided.lines.append(f"The controller uses rclone for {use}")
-        elif host in decided.steps:
+        if host in decided.steps:
             decided.steps[host].append(program)
         elif host == "localhost" and decided.with_data:  # the trial of the routes checks it
             decided.lines.append(f"The controller uses {program} for data backups")
@@ -85,11 +88,31 @@ def _programs_of_data(site: SwarmOptions, nodes: list[str]) -> t.Iterator[tuple[
     if not site.swarm_data_repository and not site.swarm_data_copies:
         return
     yield from ((host, "restic") for host in ("localhost", *nodes))
-    if site.swarm_data_copies or names_directory(site.swarm_data_repository):
-        yield "localhost", "rclone"
 
 
-@PLANNER.phase(required=["__prepare_installed", "__prepare_routes"])
+def _without_node_access(repository: t.Any) -> t.Any:
+    """Return the value of swarm_data_repository without the keys in which the hosts of a swarm may differ."""
+    if not isinstance(repository, dict):
+        return repository
+    return {key: value for key, value in repository.items() if key not in NODE_KEYS}
+
+
+def _shared_credentials(play: Play) -> t.Iterator[str]:
+    """Name the hosts whose own access to the storage is the same, so that each could delete the stores of the others."""
+    by_access = collections.defaultdict(list)
+    for host in play.hosts:
+        repository = play.for_host(host).shared.swarm_data_repository
+        if repository != _without_node_access(repository):
+            by_access[repr([repository.get(key) for key in NODE_KEYS])].append(host)
+    for hosts in by_access.values():
+        if len(hosts) > 1:
+            yield (
+                f"give {abridged(hosts)} different credentials, which reach only their own store. Or remove "
+                f"{' and '.join(NODE_KEYS)}, so that the controller passes their data on"
+            )
+
+
+@PLANNER.phase(required=["__prepare_installed", "__prepare_routes"], optional=["__prepare_reviewed"])
 def report(play: Play) -> Plan:
     """Report what was installed on each host, and fail if a host is not ready."""
     decided = Plan()
@@ -111,16 +134,24 @@ def report(play: Play) -> Plan:
             routes.setdefault(place, []).append(host)
         if outcome.cause or route.cause:
             decided.failures.append(f"{host}: {_cause(outcome) or route.cause}.")
-    copies = [copy for host in play.hosts for copy in copies_of(play.for_host(host).shared.swarm_data_copies)]
-    # These are no failures, because a password file may be installed later.
-    problems = dict.fromkeys(str(copy.parsed) for copy in copies if isinstance(copy.parsed, SwarmError))
-    decided.lines += [warning(f"backup_data would fail. {problem}") for problem in problems]
     ready = len(outcomes) - len(decided.failures)
     verdict = f"{ready} of {len(outcomes)} hosts {'would be' if play.check else 'are'} ready."
     if not decided.failures and not any(outcome.changed for outcome in outcomes.values()):
         verdict += " Nothing had to be installed."
     decided.verdict = [verdict, *(f"  {abridged(hosts)}: restic reaches {place}" for place, hosts in routes.items())]
+    _add_reviews(play, decided)
     return decided
+
+
+def _add_reviews(play: Play, decided: Plan) -> None:
+    """Report the changes of passwords, and all that must be done before the next backup."""
+    steps = list(_shared_credentials(play))
+    for outcome in play.outcomes("reviewed", SetupReview).values() if play.has_result("reviewed") else ():
+        review = outcome.read_as(SetupReview)
+        decided.verdict += [f"  {line}" for line in review.lines]
+        decided.failures += [f"A password may be unchanged: {failure}" for failure in review.failures]
+        steps += [*review.to_do, *([f"correct this, or backups will fail. {outcome.cause}"] if outcome.cause else [])]
+    decided.closing_warnings += map(to_do, dict.fromkeys(steps))
 
 
 def _changes(result: RequirementsResult, check: bool) -> str:

@@ -150,6 +150,7 @@ class RestoreDataPlan(Restarted):
     in_place: bool = False
     undo_id: str = ""  #: under which this run stores the data that it overwrites
     undo: str = ""  #: that of the run which it undoes
+    node_ids: dict[str, str] = dataclasses.field(default_factory=dict)  #: by host, for an undo
     #: By the data's selector and the node of each copy, the host that gets it; empty for a copy that is left out.
     destinations: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)
     #: Whether the hosts are checked in a call of their own. A download begins with the same checks, which is enough
@@ -301,6 +302,7 @@ def plan(play: Play) -> RestoreDataPlan:
         in_place=bool(in_place),
         undo_id=point_id(moment_text(play.now)),
         undo=undo,
+        node_ids={host: node_id for node_id, host in swarm.hosts.items()} if undo else {},
         point=identifier,
         services=steps,
         names=list(dict.fromkeys([*(by_id[step.id].name for step in steps if step.is_awaited), *alone.names])),

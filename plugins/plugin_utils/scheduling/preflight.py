@@ -188,7 +188,10 @@ def _fingerprint(value: t.Any) -> str:
 def _repositories(settings: Settings, role: str, values: Json) -> list[Repository]:
     if role == "backup_data" and (values[MAIN] or not _is_worker(settings)):  # a worker can use that of its managers
         main = main_repository(settings)
-        return [main, *(copy.repository for copy in copies_of(settings.get(COPIES), main))]
+        repositories = [main, *(copy.repository for copy in copies_of(settings, main))]
+        for repository in repositories:
+            repository.require_password()
+        return repositories
     if role == "verify_backup" and _verifies_data(values):
         return [repository_in_use(settings)]
     return []
@@ -207,8 +210,7 @@ def _verifies_data(values: Json) -> bool:
 def _require_usable(repository: Repository) -> None:
     """Check the settings of a repository. It need not exist yet, and a backend is not contacted."""
     attempted = f"use {repository.variable}"
-    needs_server = repository.is_directory and repository.variable == MAIN
-    for program in ("restic", "rclone") if needs_server else ("restic",):
+    for program in ("restic",) if repository.backend == "rest" else ("restic", "rclone"):
         if not shutil.which(program):
             raise Refused(attempted, f"{program} is not on the PATH", "Install it, or set PATH in schedule_environment")
     if not repository.local_path:

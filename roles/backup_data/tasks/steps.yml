@@ -24,6 +24,7 @@
   quorate.swarm.swarm_recovery_point:
     step: prepare
     cluster_ids: ["{{ __backup_data_plan.managers[inventory_hostname] }}"]
+    hosts: "{{ __backup_data_plan.uploading[inventory_hostname] }}"
     swarms: "{{ __backup_data_plan.managers | map('extract', hostvars, ['__backup_data_info', 'cluster']) | list }}"
   register: __backup_data_opened
   throttle: 1 # several swarms may share it
@@ -72,6 +73,7 @@
     optional_paths: "{{ __backup_data_transfers.steps[inventory_hostname].optional_paths }}"
     extra_images: "{{ __backup_data_transfers.steps[inventory_hostname].extra_images }}"
     image_snapshots: "{{ __backup_data_transfers.steps[inventory_hostname].image_snapshots }}"
+    store: "{{ __backup_data_transfers.steps[inventory_hostname].store }}"
     tags: "{{ __backup_data_transfers.steps[inventory_hostname].tags }}"
     private_paths: "{{ __backup_data_transfers.steps[inventory_hostname].private_paths }}"
     time_limit: "{{ lookup('quorate.swarm.setting', 'backup_data_time_limit') }}"

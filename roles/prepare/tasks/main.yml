@@ -20,6 +20,14 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the report names every host that is not ready
 
+- name: Review the destinations of the backups, and change their passwords
+  quorate.swarm.swarm_recovery_point:
+    step: review
+  register: __prepare_reviewed
+  throttle: 1 # several swarms may share a repository
+  ignore_errors: true # noqa ignore-errors -- likewise
+  when: inventory_hostname in __prepare_plan.reviewing
+
 - name: Try the route from each node to the data repository
   quorate.swarm.swarm_route_info:
   register: __prepare_routes

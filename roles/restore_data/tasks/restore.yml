@@ -25,6 +25,7 @@
     resume: "{{ __restore_data_plan.resume }}"
     in_place: "{{ __restore_data_plan.in_place }}"
     undo: "{{ __restore_data_plan.undo }}"
+    node_id: "{{ __restore_data_plan.node_ids[inventory_hostname] | default(omit) }}"
     undo_id: "{{ __restore_data_plan.undo_id }}"
     cluster_id: "{{ __restore_data_begin.cluster_id }}"
     run: "{{ __restore_data_begin.run }}"
@@ -108,6 +109,7 @@
         resume: true
         in_place: "{{ __restore_data_plan.in_place }}"
         undo: "{{ __restore_data_plan.undo }}"
+        node_id: "{{ __restore_data_plan.node_ids[inventory_hostname] | default(omit) }}"
         undo_id: "{{ __restore_data_plan.undo_id }}"
         cluster_id: "{{ __restore_data_begin.cluster_id }}"
         run: "{{ __restore_data_begin.run }}"

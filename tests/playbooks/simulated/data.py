@@ -39,7 +39,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     with_restoring,
 )
 from simulated.call import Call, Failed
-from simulated.restic import Restic
+from simulated.restic import NodeRestic
 
 CREATED = "2026-01-01T00:00:00Z"
 
@@ -100,9 +100,8 @@ def note_start(world: World, swarm: Json) -> None:
         swarm["data_at_start"] = data
 
 
-def _repository(call: Call) -> Restic:
-    variables = dict(entry.split("=", 1) for entry in call.options["environment"])
-    return Restic({**variables, "RESTIC_PASSWORD": call.options["password"]})
+def _repository(call: Call) -> NodeRestic:
+    return NodeRestic(call.options)
 
 
 def swarm_data_backup(call: Call) -> Json:

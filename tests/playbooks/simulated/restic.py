@@ -11,11 +11,11 @@ import json
 from pathlib import Path
 from unittest import mock
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing, NoRepository
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import repository, route_trial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import repository, route_trial, tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import catalog, grants, stores
 
 
 class Restic:
@@ -48,11 +48,15 @@ class Restic:
         return {each["id"] for each in self.snapshots()}
 
     def listing(self, *options):
+        if not self.folder.exists():
+            raise NoRepository("run restic list", "unable to open config file")
         return Listing(self.snapshots(*options), is_whole=True, unreadable=())
 
     def add(self, tags, files, **fields):
         """Store a snapshot, and return its ID."""
-        identifier = hashlib.sha256(repr([tags, files, fields, self.snapshots()]).encode()).hexdigest()
+        identifier = hashlib.sha256(
+            repr([self.folder.name, tags, files, fields, self.snapshots()]).encode()
+        ).hexdigest()
         temporary = self.folder / f"{identifier}.new"
         temporary.write_text(json.dumps({"id": identifier, "tags": tags, "files": files, **fields}))
         temporary.rename(temporary.with_suffix(".json"))
@@ -100,13 +104,76 @@ class Restic:
             (self.folder / f"{identifier}.json").unlink()
 
 
+class Files:
+    """What the controller asks of the files of such repositories."""
+
+    def __init__(self, folder):
+        self.folder = folder
+
+    def below(self, name):
+        return Files(self.folder / name)
+
+    def has_config(self):
+        return (self.folder / "key").exists()
+
+    def names(self, kind):
+        return {file.stem for file in self.folder.glob("*.json")} if kind == "snapshots" else set()
+
+
+def open_files(repository, attempted):
+    return contextlib.nullcontext(Files(Path(repository.local_path)))
+
+
+def create_store(files, password):
+    if not files.has_config():
+        Restic({"RESTIC_REPOSITORY": str(files.folder), "RESTIC_PASSWORD": password}).run(["init"])
+
+
+class Loan:
+    """In place of another ID, a lent snapshot has the path of its file."""
+
+    password = "password-of-a-loan"
+
+    def __init__(self):
+        self.snapshots = {}
+
+    def add(self, store, snapshot_id):
+        self.snapshots[snapshot_id] = str(store.files.folder / f"{snapshot_id}.json")
+
+
+def run_with_grant(repository, grant, connection, transfer):
+    """A simulated host needs no tunnel. It gets the directory of its store, and the files of the lent snapshots."""
+    loan = grant.loan or Loan()
+    address = repository.address(grant.store) if grant.store else "loan:"
+    options = repository.options_at(address, repository.password_of(grant.store) if grant.store else loan.password)
+    return transfer({**options, "lent": {"address": "loan:", "password": loan.password, "snapshots": loan.snapshots}})
+
+
+class NodeRestic(Restic):
+    """What a module can read with its options: the host's own store, and what is lent to it."""
+
+    def __init__(self, options):
+        variables = dict(entry.split("=", 1) for entry in options["environment"])
+        super().__init__({**variables, "RESTIC_PASSWORD": options["password"]})
+        self.lent = (options.get("lent") or {}).get("snapshots", {})
+
+    def snapshots(self, *options):
+        own = [] if self.environment["RESTIC_REPOSITORY"] == "loan:" else super().snapshots(*options)
+        return [*own, *(json.loads(Path(file).read_text()) for file in self.lent.values())]
+
+
 @contextlib.contextmanager
 def installed():
-    """Let the controller use it in this process. The check with rclone is off: rclone cannot serve such a repository."""
+    """Let the controller use it in this process. Whatever needs rclone is replaced: it cannot serve such a repository."""
     with (
         mock.patch.object(repository, "ResticProgram", Restic),
         mock.patch.object(copying, "require_readable", lambda copy: None),
         mock.patch.object(catalog, "require_restic", lambda where: None),
-        mock.patch.object(route_trial, "require_restic", lambda where: None),
+        mock.patch.multiple(
+            route_trial, require_restic=lambda where: None, require_readable=lambda copy: None, Loan=Loan
+        ),
+        mock.patch.multiple(stores, open_files=open_files, create_store=create_store),
+        mock.patch.multiple(grants, open_files=open_files, Loan=Loan, master_key=lambda *arguments: None),
+        mock.patch.object(tunnel, "run_with_grant", run_with_grant),
     ):
         yield

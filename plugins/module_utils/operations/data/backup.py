@@ -290,7 +290,7 @@ class DataBackup:
             reason = stray_secret(location.path, timeout=self._uploads.seconds(location), excluded=excludes)
         if reason:
             remedy = "Keep these files elsewhere, list the data in swarm_disposable_volumes, or do not select it"
-            raise Refused(attempted, f"{reason}, and every node can read the repository", remedy)
+            raise Refused(attempted, f"{reason}, which must not get into a host's store", remedy)
         measured = partial_trees.measure(location.path, excludes)
         if measured.has_lost_all and given["excludes"]:
             self._result.notes.append(

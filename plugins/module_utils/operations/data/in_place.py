@@ -24,7 +24,7 @@ from ...data.incremental.parents import Parents
 from ...data.layout import Download
 from ...data.leftover import Leftover
 from ...data.locations import Volumes
-from ...data.note_tags import UNDO_TAG, key_of
+from ...data.note_tags import UNDO_TAG, place_key
 from ...data.private import PrivatePlaces, stray_secret
 from ...data.repository import DataRepository
 from ...data.restore_steps import SnapshotStep
@@ -57,9 +57,9 @@ def undo_tags(params: t.Mapping[str, t.Any]) -> list[str]:
     return [UNDO_TAG, f"swarm={params['cluster_id']}", f"point={params['undo_id']}"]
 
 
-def _place_key(host: Host, data: object) -> str:
+def _place_key(host: Host, snapshot: SnapshotStep) -> str:
     """Identify the data and its node in a tag. Several nodes can have the same host name."""
-    return key_of(data, host.engine.local_state().node_id)
+    return place_key(map(vars, snapshot.data), host.engine.local_state().node_id)
 
 
 def undo_snapshots(host: Host, repository: DataRepository, steps: t.Iterable[SnapshotStep]) -> list[SnapshotStep]:
@@ -70,15 +70,16 @@ def undo_snapshots(host: Host, repository: DataRepository, steps: t.Iterable[Sna
     params = host.params
     stored = repository.snapshots_with(UNDO_TAG, f"swarm={params['cluster_id']}")
     described = [(_tag_values(listed), listed) for listed in reversed(stored.snapshots)]
-    if not any(tags["point"] == params["undo"] for tags, dummy in described):
-        known = ", ".join(sorted({tags["point"] for tags, dummy in described})) or "none"
+    ids = {*params["undo_ids"], *(tags["point"] for tags, dummy in described)}
+    if params["undo"] not in ids:
+        known = ", ".join(sorted(ids)) or "none"
         _require_whole(stored, f"undo the restore {params['undo']}")
         raise Refused(
             f"undo the restore {params['undo']}", "the repository has no such data", f"Use one of its IDs: {known}"
         )
     replaced = []
     for given in steps:
-        key = _place_key(host, data_names(given))
+        key = _place_key(host, given)
         own = [
             (tags, listed) for tags, listed in described if tags.get("place") == key and tags["point"] >= params["undo"]
         ]
@@ -165,7 +166,7 @@ class Overwrite:
         )
         if reason:
             attempted = f"store the current data of {self.staging.location}"
-            raise Refused(attempted, f"{reason}, and every node can read the repository", "Move these files away")
+            raise Refused(attempted, f"{reason}, which must not get into a host's store", "Move these files away")
 
     def _require_covered(self, tree: Path) -> None:
         saved = self._saved_snapshots()
@@ -203,7 +204,7 @@ class Overwrite:
             None if timestamps.why_untrusted(self._path) else parents.usable(repository.snapshot_ids(), _REREAD_DAYS)
         )
         tree = LiveTree(self._path, self._excludes, parents, parent, lambda *sizes: repository)
-        stored = tree.store_everything(f"place={_place_key(self._host, location)}", f"allocated={allocated}")
+        stored = tree.store_everything(f"place={_place_key(self._host, self._snapshot)}", f"allocated={allocated}")
         stored.require_whole()
         with _reading(f"read back the stored data of {location}"):
             repository.read_all(stored.id, self._path.name)
@@ -215,7 +216,7 @@ class Overwrite:
     def _saved_snapshots(self) -> Listing:
         """What an earlier call has stored, if the repository still has it. remove_points may have run since."""
         tags = undo_tags({**self._host.params, "undo_id": self.undo_id})
-        place = f"place={_place_key(self._host, self.staging.location)}"
+        place = f"place={_place_key(self._host, self._snapshot)}"
         return self._downloader.repository.snapshots_with(*tags, place)
 
     def _digest(self) -> str:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.address import host_of
 from ansible_collections.quorate.swarm.plugins.module_utils.host.id_ranges import id_range_of
@@ -24,6 +25,7 @@ class SheetNode:
     engine: str
     is_manager: bool
     id_range: str = ""  #: see host/id_ranges.py; empty if it is unknown
+    store: str = ""  #: the restic repository with its data; empty if it has none
 
 
 @dataclasses.dataclass(frozen=True)
@@ -34,8 +36,8 @@ class SwarmFacts:
     nodes: list[SheetNode]
 
 
-def facts_of(play: Play, swarm: Swarm, manifest: Manifest) -> SwarmFacts:
-    """Collect the facts for the recovery sheet, given the manifest of the new archive.
+def facts_of(play: Play, swarm: Swarm, manifest: Manifest, stores: t.Mapping[str, str] | None = None) -> SwarmFacts:
+    """Collect the facts for the recovery sheet, given the manifest of the new archive and the store of each host.
 
     Workers that are down and in no inventory are remains of earlier joins.
     """
@@ -57,6 +59,7 @@ def facts_of(play: Play, swarm: Swarm, manifest: Manifest) -> SwarmFacts:
                     node.engine_version,
                     bool(node.manager),
                     id_range,
+                    (stores or {}).get(host, ""),
                 )
             )
     return SwarmFacts(swarm.cluster_id, manifest.cluster.root_ca_sha256 or "", needed_key(manifest), nodes)

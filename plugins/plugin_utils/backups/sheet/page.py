@@ -32,6 +32,14 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 
 _WIDTH = 110
 _UNLOCK_KEY = "the_unlock_key"
+#: Stock restic restores the newest manifest with its archive, and one volume. No argument has a password.
+_BY_HAND = (
+    "export RESTIC_PASSWORD=$SECRET",
+    "restic -r $REPO/points restore latest --tag quorate-swarm-point --target point",
+    """RESTIC_PASSWORD=$(python3 -c 'import hashlib, os, sys; print(hashlib.scrypt(os.environb[b"RESTIC_PASSWORD"],""",
+    """  salt=sys.argv[1].encode(), n=32768, r=8, p=1, maxmem=2**26, dklen=32).hex())' "quorate.swarm $STORE")""",
+    "restic -r $REPO/$STORE restore $SNAPSHOT --include /$ENTRY --target volume",
+)
 
 
 def recovery_sheet(facts: Json | None, settings: Settings, readiness: Readiness | None = None) -> str:
@@ -72,6 +80,8 @@ class _SheetPage:
     def text(self, readiness: Readiness | None) -> str:
         """The text of the sheet. It has no date, so that it changes only when it should be printed again."""
         parts = [self._head(), self._secrets_part(), self._inventory(), self._commands()]
+        if self._site.repositories:
+            parts.append(self._by_hand())
         if readiness:
             parts.append(_readiness_part(readiness))
         text = "\n\n".join("\n".join(map(printable, lines)) for lines in parts)
@@ -168,6 +178,13 @@ class _SheetPage:
         for source in sources[1:]:
             yield from _comment(f"Or, without volume data: restore {source}")
         yield "# 5. Set up the escrow, the backups and their schedule again: docs/runbooks/controller_lost.md"
+
+    def _by_hand(self) -> t.Iterator[str]:
+        yield "# Without the collection: set REPO and SECRET. The manifest names the STORE, SNAPSHOT and ENTRY of each volume."
+        yield from (f"#    {command}" for command in _BY_HAND)
+        for node in self._facts.nodes:
+            if node.store:
+                yield from _comment(f"- {self._name(node)} stores into {node.store}", "#    ")
 
     def _archive_sources(self) -> t.Iterator[str]:
         """The arguments that restore from each copy of archives; those on the lost controller come last."""

@@ -19,7 +19,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import Template
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import is_encrypted, parse_copy_entry
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import can_relay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
     COPIES,
     copies_of,
@@ -71,7 +70,7 @@ class Site:
         notes = kept_in if isinstance(kept_in, t.Mapping) else {"default": kept_in}
         site = cls(controller, _escrow(settings, controller), {str(name): str(text) for name, text in notes.items()})
         with site._reading(COPIES):
-            for entry in copies_of(settings.get(COPIES)):
+            for entry in copies_of(settings):
                 with site._reading(entry.label):
                     site._add_repository(f"copy{entry.number}", entry.repository)
         with site._reading(MAIN):
@@ -120,13 +119,11 @@ class Site:
             value: dict[str, t.Any] = {"directory": repository.local_path}
         else:
             value = self._backend(name, repository.location, repository.environment, origin)
-        if repository.given_password:
+        if repository.has_own_password:
             file = repository.password_file
             value["password"] = self._add_secret(f"{name}_password", f"{file} on {self.controller}" if file else origin)
         else:
-            self.secrets.append(Secret(f"{name}_password", f"{repository.generated_password_file} (generated)", False))
-        if not can_relay(repository):
-            value.update(node_repository=value["repository"], node_environment=value.get("environment", {}))
+            self._add_backup_password()
         self.repositories[name] = repository.name
         self.variables[name] = value
 

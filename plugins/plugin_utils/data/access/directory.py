@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keep the directory of swarm_data_repository usable when its disk fills up or loses power (docs/backups/repositories.md).
 
-Every `path` is that directory. Only its part `volumes` can be left half written: restic writes `points` itself, atomically.
+Every `path` is that directory. Only its stores can be left half written: restic writes `points` itself, atomically.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import fcntl
+import functools
 import math
 import os
 import shutil
@@ -36,7 +37,11 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_
     damaged_files,
     files_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import (
+    POINTS,
+    VOLUMES,
+    stores_in_directory,
+)
 
 #: A file that is deleted when recovery points are removed, because restic has to write before it frees anything.
 RESERVE = "reserve"
@@ -46,7 +51,7 @@ _UPLOAD_LOCK = ".lock"
 _UPLOAD = ".upload-"
 #: That file gets this suffix when the upload's packs are on the disk.
 _SYNCED = ".synced"
-#: Exists from before a pack or an index file is removed until the index is rebuilt.
+#: Exists from before a pack or an index file is removed until the index is rebuilt. The name of a host's store follows.
 _INDEX_OUTDATED = ".index-outdated"
 #: Bytes of the reserve besides a copy of the index: two of restic's packs.
 _TWO_PACKS = 32 << 20
@@ -131,7 +136,10 @@ def _free(path: Path) -> int:
 
 
 def _reserve_size(path: Path) -> int:
-    index = sum(status.st_size for dummy, status in files_of(path / VOLUMES, INDEX))
+    # A prune rewrites the index of one store at a time.
+    index = max(
+        sum(status.st_size for dummy, status in files_of(path / store, INDEX)) for store in stores_in_directory(path)
+    )
     whole_mebibytes = index >> 20 << 20  # so that the file does not change with every backup
     return min(_TWO_PACKS + whole_mebibytes, int(shutil.disk_usage(path).total * _RESERVE_SHARE))
 
@@ -171,13 +179,13 @@ def _full_disk_named(path: Path) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def register_upload(path: Path) -> t.Iterator[None]:
+def register_upload(path: Path, store: str) -> t.Iterator[None]:
     """Keep tidy() away while a node writes, and record the upload for it. Raises SwarmError or OSError."""
     if _free(path) < _LEAST_FREE:
         raise full_disk(path, f"an upload needs more than {size_text(_LEAST_FREE)}")
     with _upload_lock(path) as lock:
         fcntl.flock(lock, fcntl.LOCK_SH)
-        if (path / _INDEX_OUTDATED).exists():  # restic would skip the content that the index promises
+        if _outdated_mark(path / store).exists():  # restic would skip the content that the index promises
             cause = "damaged files were removed from it, and its index could not be rebuilt"
             raise Refused(
                 f"write to {path} on the controller", cause, "Correct the cause in the warning, and run again"
@@ -190,7 +198,7 @@ def register_upload(path: Path) -> t.Iterator[None]:
             yield
         finally:
             with contextlib.suppress(OSError):  # tidy() then checks the packs
-                _sync_packs(path / VOLUMES, began)
+                _sync_packs(path / store, began)
                 os.rename(name, Path(name).with_suffix(_SYNCED))
 
 
@@ -200,7 +208,7 @@ def is_ready(path: Path) -> bool:
     return all((part / "config").is_file() and not any(files_of(part, LOCKS)) for part in parts)
 
 
-def tidy(path: Path, volumes: t.Callable[[], ResticProgram]) -> list[str]:
+def tidy(path: Path, restic_of: t.Callable[[str], ResticProgram]) -> list[str]:
     """Remove the damaged files and the locks that failed uploads have left. Returns warnings, and raises nothing.
 
     It does nothing while an upload runs, or if the directory cannot be written.
@@ -214,9 +222,15 @@ def tidy(path: Path, volumes: t.Callable[[], ResticProgram]) -> list[str]:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 return []
-            warnings += _clear_failed_uploads(path, volumes)
-            if (path / _INDEX_OUTDATED).exists():
-                _rebuild_index(path, volumes())
+            uploads = {record: record.stat().st_mtime - _ROUNDING for record in path.glob(f"{_UPLOAD}*")}
+            stores = stores_in_directory(path)
+            for store in stores:
+                warnings += _clear_failed_uploads(path / store, uploads, functools.partial(restic_of, store))
+            for record in uploads:
+                record.unlink()
+            for store in stores:
+                if _outdated_mark(path / store).exists():
+                    _rebuild_index(path / store, restic_of(store))
     except (OSError, SwarmError) as error:
         warnings.append(f"The repair of {path} after a failed upload is not finished: {error}")
     return warnings
@@ -236,21 +250,25 @@ def repair_points_index(path: Path, points: t.Callable[[], ResticProgram]) -> li
     return [f"Rebuilt the index of {repository}, because one of its files was corrupt. Check that disk"]
 
 
-def _clear_failed_uploads(path: Path, volumes: t.Callable[[], ResticProgram]) -> list[str]:
-    """Remove the damaged files of failed uploads.
+def _outdated_mark(store: Path) -> Path:
+    return store.with_name(_INDEX_OUTDATED + store.name.removeprefix(VOLUMES))
+
+
+def _clear_failed_uploads(
+    repository: Path, uploads: t.Mapping[Path, float], volumes: t.Callable[[], ResticProgram]
+) -> list[str]:
+    """Remove from a store the damaged files of failed uploads. `uploads` has the start of each, by its record.
 
     Older packs and snapshots are never removed unless they are empty: a part of their content may be the last copy.
     """
-    repository = path / VOLUMES
-    uploads = {record: record.stat().st_mtime - _ROUNDING for record in path.glob(f"{_UPLOAD}*")}
     began = min(uploads.values(), default=math.inf)
     unsynced = min((time for record, time in uploads.items() if record.suffix != _SYNCED), default=math.inf)
 
     indexed = [*damaged_files(repository, PACKS, written_since=unsynced), *damaged_files(repository, INDEX)]
     others = [*damaged_files(repository, SNAPSHOTS, written_since=began), *damaged_files(repository, LOCKS)]
     if indexed:
-        (path / _INDEX_OUTDATED).touch(mode=0o600)
-        sync_directory(path)
+        _outdated_mark(repository).touch(mode=0o600)
+        sync_directory(repository.parent)
     for file in (*indexed, *others):
         file.unlink()
     for lock, status in files_of(repository, LOCKS):
@@ -260,8 +278,6 @@ def _clear_failed_uploads(path: Path, volumes: t.Callable[[], ResticProgram]) ->
     if not indexed and _bytes_since(repository, unsynced) >= _TWO_PACKS:
         with contextlib.suppress(SwarmError):  # the next upload would only send them again
             volumes().run_once(["rebuild-index", "--quiet"])
-    for record in uploads:
-        record.unlink()
     count = len(indexed) + len(others)
     if not count:
         return []
@@ -289,11 +305,11 @@ def _is_lock_of_a_node(lock: Path, restic: ResticProgram) -> bool:
     return not content["exclusive"] and content["hostname"] != os.uname().nodename
 
 
-def _rebuild_index(path: Path, restic: ResticProgram) -> None:
-    with make_room_for_removal(path):
+def _rebuild_index(store: Path, restic: ResticProgram) -> None:
+    with make_room_for_removal(store.parent):
         restic.run_once(["unlock", "--quiet"])
         restic.run_once(["rebuild-index", "--quiet"])  # since restic 0.16 also named repair index
-    (path / _INDEX_OUTDATED).unlink()
+    _outdated_mark(store).unlink()
 
 
 def _sync_packs(repository: Path, written_since: float) -> None:

@@ -160,10 +160,10 @@ def _forward(connection: t.Any, socket: str, direction: str, address: str, port:
         if "port forwarding failed" not in problem.lower():
             raise AnsibleConnectionFailure(f"ssh could not forward a port: {problem}")
     raise Refused(
-        "reach the directory of swarm_data_repository from this node",
+        "reach swarm_data_repository from this node",
         "its sshd refuses to forward a port",
         "See sshd -T for AllowTcpForwarding and DisableForwarding. A key with restrict in authorized_keys also needs "
-        "port-forwarding. Use a backend such as S3, which the nodes reach by themselves, or add a narrow exception. "
+        "port-forwarding. Give each node its own access to a backend, as node_environment, or add a narrow exception. "
         f"For that, run this on the node as Ansible's user, and then reload sshd: {_ADD_EXCEPTION}",
     )
 

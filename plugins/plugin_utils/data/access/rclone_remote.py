@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import os
 import re
@@ -17,8 +18,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import without_rclone_settings
 
-#: The remote backends that can be translated.
-BACKENDS = ("s3", "sftp", "rclone")
+#: The remote backends of restic, apart from rest.
+BACKENDS = ("s3", "sftp", "rclone", "b2", "azure", "gs", "swift")
 _REMOTE = "backend"
 _KEY_FILE = "RCLONE_CONFIG_BACKEND_KEY_FILE"
 
@@ -41,8 +42,12 @@ def remote_of(repository: Repository, name: str) -> Remote:
     keys: list[str] = []
     if repository.backend == "s3":
         path, settings = _s3_remote(place, environment)
-    else:
+    elif repository.backend == "sftp":
         path, settings, keys = _sftp_remote(place)
+    else:
+        bucket, dummy, prefix = place.partition(":")
+        path = f"{bucket}/{prefix.lstrip('/')}"
+        settings = _cloud_settings(repository.backend, bucket, environment)
     variables = {f"RCLONE_CONFIG_{_REMOTE}_{key}".upper(): value for key, value in settings.items()}
     environment.pop("AWS_CA_BUNDLE", None)  # restic ignores it, and rclone 1.60 does not start with it
     if authority := environment.get("RESTIC_CACERT"):
@@ -77,6 +82,8 @@ def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[
     """The path and the settings for rclone. Both programs read the credentials from the variables AWS_*."""
     url = urllib.parse.urlsplit(place if re.match("https?://", place) else f"https://{place.lstrip('/')}")
     settings = {"type": "s3", "env_auth": "true", "no_check_bucket": "true"}
+    # After an upload, rclone would ask for the version that it has stored. R2 and keys without s3:GetObjectVersion refuse.
+    settings["no_head"] = "true"
     if url.netloc == "s3.amazonaws.com":  # rclone finds the region of the bucket only without an endpoint
         settings["provider"] = "AWS"
     else:
@@ -85,6 +92,30 @@ def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[
     if region := environment.get("AWS_DEFAULT_REGION") or (named[1] if named else ""):
         settings["region"] = region
     return url.path.lstrip("/"), settings
+
+
+def _cloud_settings(backend: str, bucket: str, environment: t.Mapping[str, str]) -> dict[str, str]:
+    """The settings for rclone, from the variables in which restic expects the credentials of b2, azure, gs or swift."""
+    variable = collections.defaultdict(str, environment)
+    if backend == "b2":
+        settings = {"type": "b2", "account": variable["B2_ACCOUNT_ID"], "key": variable["B2_ACCOUNT_KEY"]}
+        settings["hard_delete"] = "true"
+    elif backend == "azure":
+        account = variable["AZURE_ACCOUNT_NAME"]
+        endpoint = f"https://{account}.blob.{variable['AZURE_ENDPOINT_SUFFIX'] or 'core.windows.net'}"
+        settings = {"type": "azureblob", "account": account, "key": variable["AZURE_ACCOUNT_KEY"]}
+        settings["endpoint"] = endpoint if variable["AZURE_ENDPOINT_SUFFIX"] else ""
+        if not settings["key"] and (signature := variable["AZURE_ACCOUNT_SAS"].lstrip("?")):
+            settings = {"type": "azureblob", "sas_url": f"{endpoint}/{bucket}?{signature}"}
+        elif not settings["key"]:
+            settings["env_auth"] = "true"
+    elif backend == "gs":
+        settings = {"type": "gcs", "bucket_policy_only": "true", "no_check_bucket": "true", "env_auth": "true"}
+        settings["service_account_file"] = variable["GOOGLE_APPLICATION_CREDENTIALS"]
+        settings["access_token"] = variable["GOOGLE_ACCESS_TOKEN"]
+    else:
+        settings = {"type": "swift", "env_auth": "true"}
+    return {name: value for name, value in settings.items() if value}
 
 
 def _sftp_remote(place: str) -> tuple[str, dict[str, str], list[str]]:

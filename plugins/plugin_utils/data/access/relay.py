@@ -1,22 +1,30 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Serve the volumes of a repository read-only on the controller's loopback, for a reader that must not get its credentials.
+"""Reach the files of a repository on any backend, and pass one store on to a client that must not get the credentials.
 
-rclone presents other backends as a REST server. It has no read-only mode, so the reader never gets its password.
+rclone presents a backend as a REST server. It has no read-only mode, so a client never gets its password.
 """
 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import secrets
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import rclone_remote, rest_relay
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import rclone_remote
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import without_damaged_index
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import (
+    CONFIG,
+    LocalFiles,
+    RepositoryFiles,
+    RestFiles,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rest_relay import Offer, serve_relay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import (
     Server,
     address_of,
@@ -24,65 +32,77 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server i
 )
 
 
-def can_relay(repository: Repository) -> bool:
-    return repository.backend in ("local", "rest", *rclone_remote.BACKENDS)
-
-
-def relay_refusal(repository: Repository) -> Refused:
-    remedy = f"Address {repository.variable} as rclone:REMOTE:PATH"
-    if repository.is_copy:
-        remedy += ", or give it read-only credentials for the nodes as node_environment"
-    return Refused(
-        f"pass {repository.label} on to the nodes",
-        f"the controller cannot serve the backend {repository.backend}",
-        remedy,
-    )
+@contextlib.contextmanager
+def open_files(repository: Repository, attempted: str) -> t.Iterator[RepositoryFiles]:
+    """Give the controller the files at the top of a repository. Raises SwarmError, also for an OSError of the block."""
+    rclone = None
+    try:
+        with contextlib.ExitStack() as stack:
+            if repository.local_path:
+                yield LocalFiles(Path(repository.local_path))
+            else:
+                files, rclone = _rest_files(stack, repository, "", is_append_only=False)
+                yield files
+    except OSError as error:
+        logged = f" (rclone logged: {rclone.last_error})" if rclone and rclone.last_error else ""
+        raise CopyFailed(attempted, f"{error}{logged}", _remedy(repository)) from error
 
 
 @contextlib.contextmanager
-def run_relay(repository: Repository, password: str, listings: rest_relay.Listings | None = None) -> t.Iterator[Server]:
-    """Serve the repository read-only during the block, with `listings` as for serve_relay(). Raises SwarmError and OSError."""
-    if not can_relay(repository):
-        raise relay_refusal(repository)
+def run_relay(repository: Repository, store: str, password: str, offer: Offer | None = None) -> t.Iterator[Server]:
+    """Serve a store during the block, as the rest of `offer` says; by default read-only. Raises SwarmError and OSError.
+
+    Without a store, only the loan of the offer is served.
+    """
+    offer = offer or Offer()
     with contextlib.ExitStack() as stack:
         rclone = None
-        address = repository.address(VOLUMES)
-        environment = repository.controller_environment
-        if repository.backend != "rest":
-            own_password = secrets.token_hex(16)
-            rclone = _start_rclone(stack, repository, own_password)
-            address = address_of(rclone.port, own_password)
-            environment = {}
-        relay = stack.enter_context(rest_relay.serve_relay(address, password, environment, listings))
-        try:
-            yield relay
-        finally:
-            if rclone and rclone.last_error:
-                relay.last_error = rclone.last_error
+        if store:
+            files, rclone = _rest_files(stack, repository, store, is_append_only=True, reads_only=not offer.is_writable)
+            offer = dataclasses.replace(offer, store=files, is_append_only=bool(rclone))
+        relay = stack.enter_context(serve_relay(offer, password))
+        relay.upstream = rclone
+        yield relay
 
 
 def require_readable(repository: Repository) -> None:
-    """Read a repository's config as a node would. The relay is another client than restic. Raises SwarmError and OSError."""
+    """Read a repository's config as for a node, because that takes another client than restic. Raises SwarmError."""
     attempted = "read it through the controller, as a restore would"
     password = secrets.token_hex(16)
-    remedy = "Correct this, or give the nodes read-only credentials as node_environment"
-    if repository.is_directory:
-        remedy = "Check that rclone works on the controller, and may read that directory"
-    elif repository.backend == "sftp":
-        remedy = "Install rclone 1.64 or newer on the controller: older ones ignore most of the SSH configuration"
     try:
-        with run_relay(repository, password) as relay:
-            status = rest_relay.status_of_config(relay.port, password)
+        with run_relay(repository, POINTS, password) as relay:
+            try:
+                RestFiles(address_of(relay.port, password), {}).read(CONFIG)
+            except OSError as error:
+                raise OSError(relay.logged_error or error) from error
     except CopyFailed as error:
-        raise CopyFailed(attempted, error.cause, remedy) from error
-    if status != 200:
-        raise CopyFailed(attempted, relay.last_error or f"the storage answered HTTP {status}", remedy)
+        raise CopyFailed(attempted, error.cause, _remedy(repository)) from error
+    except OSError as error:
+        raise CopyFailed(attempted, str(error), _remedy(repository)) from error
 
 
-def _start_rclone(stack: contextlib.ExitStack, repository: Repository, password: str) -> Server:
+def _remedy(repository: Repository) -> str:
     if repository.local_path:
-        path = stack.enter_context(without_damaged_index(Path(repository.local_path, VOLUMES)))
-        return stack.enter_context(serve_repository(path, password))
-    remote = rclone_remote.with_working_key(rclone_remote.remote_of(repository, VOLUMES))
-    # Without the slash, rclone asks whether the path is a file, which some S3 servers affirm for any prefix.
-    return stack.enter_context(serve_repository(f"{remote.path}/", password, remote.environment))
+        return "Check that rclone works on the controller, and the permissions and the free space of that directory"
+    if repository.backend == "sftp":
+        return "Check the storage. Install rclone 1.64 or newer: older ones ignore most of the SSH configuration"
+    return "Check the storage and its credentials, and run again"
+
+
+def _rest_files(
+    stack: contextlib.ExitStack, repository: Repository, part: str, *, is_append_only: bool, reads_only: bool = False
+) -> tuple[RestFiles, Server | None]:
+    """Return a part of the repository on a REST server, and the rclone that was started for that."""
+    if repository.backend == "rest":
+        return RestFiles(repository.address(part), repository.controller_environment), None
+    password = secrets.token_hex(16)
+    if repository.local_path:
+        path = Path(repository.local_path, part)
+        served = stack.enter_context(without_damaged_index(path)) if reads_only else path
+        rclone = stack.enter_context(serve_repository(served, password))
+    else:
+        remote = rclone_remote.with_working_key(rclone_remote.remote_of(repository, part))
+        # Without the slash, rclone asks whether the path is a file, which some S3 servers affirm for any prefix.
+        place = remote.path if remote.path.endswith((":", "/")) else f"{remote.path}/"
+        rclone = stack.enter_context(serve_repository(place, password, remote.environment, append_only=is_append_only))
+    return RestFiles(address_of(rclone.port, password), {}), rclone

@@ -9,7 +9,6 @@ import contextlib
 import dataclasses
 import os
 import re
-import typing as t
 
 from ansible.errors import AnsibleError
 
@@ -48,17 +47,17 @@ class ConfiguredCopy:
         return self.parsed
 
 
-def copies_of(entries: t.Iterable[t.Any], main: Repository | None = None) -> list[ConfiguredCopy]:
+def copies_of(settings: Settings, main: Repository | None = None) -> list[ConfiguredCopy]:
     """Parse swarm_data_copies.
 
     Two entries must not share a location, because they would apply their retention rules to each other's points.
     """
     copies = []
     taken = dict.fromkeys(_identities(main), main.variable) if main else {}
-    for number, entry in enumerate(entries, 1):
+    for number, entry in enumerate(settings.get(COPIES), 1):
         variable = f"entry {number} of {COPIES}"
         try:
-            repository = Repository.parse(entry, variable)
+            repository = Repository.parse(entry, variable, settings)
             for key in _identities(repository):
                 if taken.setdefault(key, variable) != variable:
                     cause = f"it has the place or the name of {taken[key]}"
@@ -86,15 +85,15 @@ def has_data_repository(settings: Settings) -> bool:
 def main_repository(settings: Settings) -> Repository:
     """The repository that backups write to. Raises Refused."""
     if not settings.get(MAIN) and is_execution_environment(settings.variables):
-        remedy = "Set it to a dictionary with repository, such as s3:HOST/BUCKET, and password"
+        remedy = "Set it to a dictionary with repository, such as s3:HOST/BUCKET"
         raise Refused(f"use {MAIN}", "it is not set", remedy)
-    return Repository.parse(settings.get(MAIN))
+    return Repository.parse(settings.get(MAIN), MAIN, settings)
 
 
 def other_repositories(settings: Settings, used: Repository) -> list[Repository]:
     """The valid entries of swarm_data_copies, apart from the one in use. None if they are in a vault that is not open."""
     try:
-        parsed = [entry.parsed for entry in copies_of(settings.get(COPIES), used)]
+        parsed = [entry.parsed for entry in copies_of(settings, used)]
     except AnsibleError, SwarmError:
         return []
     return [other for other in parsed if isinstance(other, Repository) and other.variable != used.variable]
@@ -115,7 +114,7 @@ def repository_in_use(settings: Settings) -> Repository:
     wanted = str(settings.get(USE_COPY) or "").strip()
     if not wanted:
         return main_repository(settings)
-    copies = copies_of(settings.get(COPIES))
+    copies = copies_of(settings)
     for names in ([entry.label for entry in copies], [str(entry.number) for entry in copies]):
         if wanted in names:
             return copies[names.index(wanted)].repository

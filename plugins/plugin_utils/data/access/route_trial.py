@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import os
 from pathlib import Path
 
@@ -13,38 +12,47 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
 from ansible_collections.quorate.swarm.plugins.module_utils.data.restic_version import require_restic
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.directory import nearest_existing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
-    create_temporary_directory,
-)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.loan import Loan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import require_readable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import store_for
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.tunnel import Grant
 
 
-def repository_to_try(repository: Repository) -> Repository:
-    """The repository for the connection test.
+def trial_grant(repository: Repository, host: str, stores: list[str]) -> Grant:
+    """Return what a node opens in the trial: with its own access its store, and else an empty loan."""
+    if not repository.nodes:
+        return Grant(loan=Loan())
+    return Grant(stores[0] if stores else store_for("", host, ()))
 
-    An empty directory stands in for a repository and password that the first backup will create. Raises SwarmError.
-    """
+
+def repository_exists(repository: Repository) -> bool:
+    """Whether the controller can open and serve the repository. Raises SwarmError unless the first backup will create it."""
     require_restic(where="the controller")
-    if not repository.is_directory or os.path.exists(repository.address(VOLUMES)):
-        return repository
-    path = Path(repository.location)
-    nearest = nearest_existing(path)
-    if not nearest.is_dir() or not os.access(nearest, os.W_OK):
-        remedy = "Choose a directory that the user who runs Ansible can write"
-        raise Refused(f"create {path} on the controller", f"{nearest} is not a writable directory", remedy)
-    return dataclasses.replace(repository, location=create_temporary_directory(), given_password="stand-in")
-
-
-def require_new(repository: Repository) -> None:
-    """Raise SwarmError for a repository that a node has not found, unless the first backup will create it."""
     attempted = f"open {repository.variable}"
-    restic = repository.restic(VOLUMES).with_timeout(OPEN_TIMEOUT)
-    if not repository.is_directory and not restic.prepare(initialize=True, check_mode=True):
-        cause = "the controller finds a repository there, but this node does not"
-        raise Refused(attempted, cause, "Mount the shared storage on the node, or correct node_repository")
-    if repository.is_directory and any(Path(repository.address(VOLUMES)).glob("keys/*")):
-        cause = f"{repository.address(VOLUMES)} has the keys of a repository, but no file config"
-        raise Refused(attempted, cause, "Copy that file back from a backup of the directory, or choose a new directory")
+    if repository.is_directory:
+        for part in (POINTS, VOLUMES):
+            path = Path(repository.address(part))
+            if any(path.glob("keys/*")) and not (path / "config").exists():
+                remedy = "Copy that file back from a backup of the directory, or choose a new directory"
+                raise Refused(attempted, f"{path} has the keys of a repository, but no file config", remedy)
+    if repository.is_directory and not os.path.exists(repository.address(POINTS)):
+        nearest = nearest_existing(Path(repository.location))
+        if not nearest.is_dir() or not os.access(nearest, os.W_OK):
+            remedy = "Choose a directory that the user who runs Ansible can write"
+            raise Refused(f"create {repository} on the controller", f"{nearest} is not a writable directory", remedy)
+    elif not repository.restic(POINTS).with_timeout(OPEN_TIMEOUT).prepare(initialize=True, check_mode=True):
+        require_readable(repository)
+        return True
     if not repository.initialize:
         remedy = "Correct the address, or set its key initialize to true, so that the first backup creates it"
         raise Refused(attempted, "there is no repository", remedy)
+    return False
+
+
+def missed_store(repository: Repository) -> Refused:
+    """Return the error for a node whose own access does not lead to its store."""
+    cause = "the controller finds the store of this node there, but the node does not"
+    return Refused(
+        f"open {repository.variable}", cause, "Mount the shared storage on the node, or correct node_repository"
+    )

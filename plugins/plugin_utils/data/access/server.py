@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Serve a restic repository on the controller's loopback, with rclone: append-only, and with a password."""
+"""Serve a restic repository on the controller's loopback, with rclone and a password."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _LOG_LINES = 20
 
 
 class Server:
-    """A running rclone. Its log is kept in memory, because a temporary file may be on the disk that fills up."""
+    """A running rclone or relay. Its log is kept in memory, because a temporary file may be on the disk that fills up."""
 
     def __init__(self, port: int) -> None:
         self.port = port
@@ -40,6 +40,13 @@ class Server:
         self.write_failure = ""
         self.last_error = ""
         self.last_lines: collections.deque[str] = collections.deque(maxlen=_LOG_LINES)
+        #: Of a relay: the rclone behind it.
+        self.upstream: Server | None = None
+
+    @property
+    def logged_error(self) -> str:
+        """The last error. That of the rclone behind a relay says more than the relay's own."""
+        return (self.upstream.last_error if self.upstream else "") or self.last_error
 
     def follow(self, log: t.Iterable[bytes]) -> None:
         for line in log:
@@ -64,7 +71,7 @@ def address_of(port: int, password: str) -> str:
 
 @contextlib.contextmanager
 def serve_repository(
-    repository: Path | str, password: str, environment: t.Mapping[str, str] | None = None
+    repository: Path | str, password: str, environment: t.Mapping[str, str] | None = None, *, append_only: bool = True
 ) -> t.Iterator[Server]:
     """Serve a directory, or a remote of rclone that `environment` configures. Raises SwarmError."""
     if shutil.which("rclone") is None:
@@ -73,7 +80,7 @@ def serve_repository(
         )
     with socket.create_server(("127.0.0.1", 0)) as reserved:
         port = reserved.getsockname()[1]
-    options = ["--append-only", "--copy-links", f"--addr=127.0.0.1:{port}"]
+    options = [*(["--append-only"] if append_only else []), "--copy-links", f"--addr=127.0.0.1:{port}"]
     if environment is None:
         environment = without_rclone_settings(os.environ)
     process = subprocess.Popen(

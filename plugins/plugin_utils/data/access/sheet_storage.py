@@ -44,8 +44,7 @@ def place_sheet(repository: Repository, cluster_id: str, sheet: str) -> str:
 def _upload(remote: rclone_remote.Remote, sheet: str) -> None:
     """Upload the sheet to a remote backend. Raises OSError."""
     command = ["rclone", "rcat", "--retries=1", "--low-level-retries=2", "--", remote.path]
-    # Afterwards rclone would ask for the version that it has stored, which R2 and keys without s3:GetObjectVersion refuse.
-    environment = {**remote.environment, "RCLONE_S3_NO_HEAD": "true"}
+    environment = {**remote.environment, "RCLONE_S3_NO_HEAD": "true"}  # as for s3:, if the user's own remote is S3
     try:
         subprocess.run(
             command, input=sheet.encode(), env=environment, capture_output=True, timeout=OPEN_TIMEOUT, check=True

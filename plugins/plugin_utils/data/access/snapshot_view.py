@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Show restic the repository of the volumes with only some of its snapshots, because restic check walks all that it sees."""
+"""Show restic a store with only some of its snapshots, because restic check walks all that it sees."""
 
 from __future__ import annotations
 
@@ -20,9 +20,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_
     PACKS,
     SNAPSHOTS,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import RestFiles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import run_relay
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rest_relay import list_files
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rest_relay import Offer
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import address_of
 
 
@@ -36,11 +37,11 @@ class SnapshotView:
     show: t.Callable[[t.Iterable[str]], str]
 
 
-def open_view(repository: Repository) -> t.ContextManager[SnapshotView]:
+def open_view(repository: Repository, store: str) -> t.ContextManager[SnapshotView]:
     """A view for reading, which exists during a block. Raises SwarmError and OSError."""
     if repository.local_path:
-        return _linked_view(Path(os.sep, repository.local_path, VOLUMES))
-    return _relayed_view(repository)
+        return _linked_view(Path(os.sep, repository.local_path, store))
+    return _relayed_view(repository, store)
 
 
 @contextlib.contextmanager
@@ -60,12 +61,13 @@ def _linked_view(path: Path) -> t.Iterator[SnapshotView]:
 
 
 @contextlib.contextmanager
-def _relayed_view(repository: Repository) -> t.Iterator[SnapshotView]:
+def _relayed_view(repository: Repository, store: str) -> t.Iterator[SnapshotView]:
     password = secrets.token_hex(16)
     listings: dict[str, dict[str, int]] = {}
-    with run_relay(repository, password, listings) as relay:
-        sizes = list_files(relay.port, password, SNAPSHOTS)
-        listings[INDEX] = list_files(relay.port, password, INDEX)
+    with run_relay(repository, store, password, Offer(listings=listings)) as relay:
+        files = RestFiles(address_of(relay.port, password), {})
+        sizes = files.sizes(SNAPSHOTS)
+        listings[INDEX] = files.sizes(INDEX)
 
         def show(names: t.Iterable[str]) -> str:
             listings[SNAPSHOTS] = {name: sizes[name] for name in names}

@@ -28,13 +28,11 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.progress import
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import (
-    can_relay,
-    relay_refusal,
     require_readable,
     run_relay,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import COPIES, copies_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import copies_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import address_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_storage import place_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer_progress import (
@@ -120,7 +118,9 @@ def update_copies(
     outcomes = []
     main = source.catalog.repository
     labels = [main.swarm_label]
-    for entry in copies_of(settings.get(COPIES), main):
+    entries = copies_of(settings, main)
+    others = [main, *(entry.parsed for entry in entries if isinstance(entry.parsed, Repository))]
+    for entry in entries:
         outcome = CopyOutcome(RepositorySummary(entry.label))
         outcomes.append(outcome)
         with _record_failure(outcome):
@@ -129,6 +129,10 @@ def update_copies(
             outcome.lines += _risks(main, entry.repository)
             target = Catalog(entry.repository)
             outcome.is_created = target.prepare(check_mode=check_mode, known=known)
+            if not (outcome.is_created and check_mode) and (
+                line := target.change_password(others, check_mode=check_mode)
+            ):
+                outcome.lines.append(line)
             labels.append(entry.repository.swarm_label)
             if not check_mode:
                 _Update(source, target, outcome, takes_all=takes_all).run()
@@ -139,8 +143,6 @@ def update_copies(
 
 
 def _risks(main: Repository, copy: Repository) -> t.Iterator[str]:
-    if not copy.nodes and not can_relay(copy):
-        yield warning(f"a restore from it would be refused. {relay_refusal(copy)}")
     own = secrets_in(copy.location, copy.environment)
     if any(own & secrets_in(nodes.location, nodes.environment) for nodes in (main.nodes, copy.nodes) if nodes):
         yield warning("the nodes are given the same credentials, so they may be able to delete it. Give it its own")
@@ -186,7 +188,7 @@ class _Update:
 
     def _check_route(self) -> None:
         copy = self._target.repository
-        if not copy.nodes and can_relay(copy):
+        if not copy.nodes:
             with _record_failure(self._outcome):
                 require_readable(copy)
 
@@ -209,15 +211,7 @@ class _Update:
 
     def _copy(self, batch: t.Sequence[ListedPoint]) -> None:
         """Copy the missing points. A point that fails does not hold back the others."""
-        transferred = []
-        progress = ResticCopyProgress(f"copying a snapshot to {self._target.repository.label}", self._source.show)
-        with _open_copier(self._source.catalog.repository, self._target.repository) as restic:
-            for listed in batch:
-                with _record_failure(self._outcome, f"Recovery point {listed.id}: "):
-                    if snapshots := self._source.catalog.read(listed).snapshots:
-                        # Despite --no-lock, restic locks the target.
-                        restic.run(["copy", "--no-lock", *sorted(snapshots)], output=line_by_line(progress.take))
-                    transferred.append(listed)
+        transferred = self._transfer(batch)
         if not transferred:
             return
         self._damage, self._listing = run_concurrently(self._check_structure, self._new_listing)
@@ -238,6 +232,27 @@ class _Update:
                 self._read_back_or_withdraw(point)
                 self._outcome.copied.append(point.id)
                 self._share_dates(point)
+
+    def _transfer(self, batch: t.Sequence[ListedPoint]) -> list[ListedPoint]:
+        """Copy the data of points, store by store. Returns the points whose data is whole."""
+        whole: dict[ListedPoint, dict[str, set[str]]] = {}
+        for listed in batch:
+            with _record_failure(self._outcome, f"Recovery point {listed.id}: "):
+                whole[listed] = self._source.catalog.read(listed).snapshots_by_store
+        stores = sorted({store for own in whole.values() for store in own})
+        problems = self._target.open_stores(stores)
+        progress = ResticCopyProgress(f"copying a snapshot to {self._target.repository.label}", self._source.show)
+        for store in stores:
+            with _open_copier(self._source.catalog.repository, self._target.repository, store) as restic:
+                for listed in [listed for listed, own in whole.items() if store in own]:
+                    snapshots = whole.pop(listed)
+                    with _record_failure(self._outcome, f"Recovery point {listed.id}: "):
+                        if store in problems:
+                            raise CopyFailed(f"open {store}", problems[store])
+                        # Despite --no-lock, restic locks the target.
+                        restic.run(["copy", "--no-lock", *sorted(snapshots[store])], output=line_by_line(progress.take))
+                        whole[listed] = snapshots
+        return [listed for listed in batch if listed in whole]
 
     def _share_dates(self, copied: Point) -> None:
         """Record the dates that only the target has given in the main repository, as far as that has the copies."""
@@ -394,16 +409,16 @@ class _Update:
 
 
 @contextlib.contextmanager
-def _open_copier(source: Repository, target: Repository) -> t.Iterator[ResticProgram]:
-    """Provide restic for the copy.
+def _open_copier(source: Repository, target: Repository, store: str) -> t.Iterator[ResticProgram]:
+    """Provide restic for the copy of a store.
 
     It has one environment for both repositories, so a source with conflicting credentials is relayed.
     """
     share_variables = source.backend == target.backend or source.environment.keys() & target.environment.keys()
     if source.local_path or target.local_path or not share_variables or source.environment == target.environment:
-        yield target.restic_with_source(source, source.address(VOLUMES), source.environment)
+        yield target.restic_with_source(store, source, source.address(store), source.environment)
         return
     password = secrets.token_hex(16)
     with contextlib.ExitStack() as stack:
-        server = stack.enter_context(run_relay(source, password))
-        yield target.restic_with_source(source, address_of(server.port, password), {})
+        server = stack.enter_context(run_relay(source, store, password))
+        yield target.restic_with_source(store, source, address_of(server.port, password), {})

@@ -27,6 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.room imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.service_needs import needs_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import Suspects
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    SHARED_STORE,
     BindSource,
     Copy,
     Declarations,
@@ -150,6 +151,15 @@ class NewPoint:
         new = (item for item in self.selection.wanted if self.comparison.lineages[item.key] not in known)
         return {item.key for item in new if not self.selection.is_named(item)}
 
+    def store_of(self, node_id: str) -> str:
+        """The store of a node's host. The repository must have been opened."""
+        return (self._opened.stores if self._opened else {}).get(self._swarm.hosts[node_id], SHARED_STORE)
+
+    @property
+    def uploading_hosts(self) -> list[str]:
+        """The hosts that have something to store, or may find something."""
+        return sorted({*(self._swarm.hosts[node_id] for node_id in self.busy_nodes), *self.selection.searches})
+
     def earlier_images(self, node_id: str) -> dict[str, str]:
         """The previous point's snapshots of the images of a node, by ID. Another node may have another platform."""
         images = self._opened.images.get(self.cluster_id, []) if self._opened else []
@@ -179,7 +189,10 @@ class NewPoint:
         archive, archive_failures = self._archive()
         copies = list(self._copies())
         images = list(self._saved_images())
-        optional = list(optional_copies(self.selection, self.results))
+        optional = [
+            dataclasses.replace(copy, store=self.store_of(copy.node_id))
+            for copy in optional_copies(self.selection, self.results)
+        ]
         used = {use.service for copy in (*copies, *optional) for use in copy.uses}.union(
             *(image.services for image in images)
         )
@@ -256,6 +269,7 @@ class NewPoint:
                 yield Copy(
                     **vars(found),
                     node_id=item.node.id,
+                    store=self.store_of(item.node.id),
                     uses=self.comparison.uses_of(item),
                     lineage=lineage,
                     path=item.path,
@@ -282,7 +296,9 @@ class NewPoint:
             if found := next(
                 (stored for stored in self.results[image.node_ids[0]].images if stored.id == image.id), None
             ):
-                yield dataclasses.replace(image, snapshot=found.snapshot, size=found.size)
+                yield dataclasses.replace(
+                    image, snapshot=found.snapshot, size=found.size, store=self.store_of(image.node_ids[0])
+                )
 
     def _has_required_work(self, node_id: str) -> bool:
         return node_id in self.selection.groups or bool(self.images_from(node_id))

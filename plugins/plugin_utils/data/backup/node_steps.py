@@ -73,6 +73,7 @@ class NodeBackupStep:
     optional_paths: list[OptionalPathStep]
     extra_images: list[ExtraImageStep]
     image_snapshots: dict[str, str]
+    store: str
 
 
 def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
@@ -96,6 +97,7 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
             _optional_paths(point, node_id),
             extra,
             point.earlier_images(node_id),
+            point.store_of(node_id),
         )
     return steps
 

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_pas
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_storage import place_sheet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import store_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import SUSPECT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
@@ -51,6 +52,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review, read_stored_review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import is_unreadable_for_good
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import recorded_stores
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 
@@ -61,14 +63,25 @@ def open_repository(
     check_mode: bool,
     known: t.Container[str] = (),
     secondaries: t.Sequence[Repository] = (),
+    hosts: t.Sequence[str] = (),
+    labels: t.Collection[str] = (),
 ) -> OpenedRepository:
     """Open or create the repository, and read the ledgers and reviews of these swarms.
+
+    `hosts` are those of the first swarm that need their store, and `labels` are the labels of that swarm.
 
     Raises SwarmError, also if the previous point cannot be read: without it, a backup would take substitutes for the data.
     """
     is_created = catalog.prepare(check_mode=check_mode, known=known)
+    password_change = "" if is_created and check_mode else catalog.change_password(secondaries, check_mode=check_mode)
     listed = catalog.listed() if not is_created or (cluster_ids and not check_mode) else []
-    opened = OpenedRepository(is_created, place=RepositorySummary.of(catalog.repository))
+    opened = OpenedRepository(
+        is_created, place=RepositorySummary.of(catalog.repository), password_change=password_change
+    )
+    existing = recorded_stores(catalog.last_listing or ())
+    opened.stores.update((host, store_for(cluster_ids[0], host, existing, labels)) for host in hosts)
+    problems = {} if check_mode else catalog.open_stores(opened.stores.values())
+    opened.notes.extend(f"The store {store} could not be opened: {problem}" for store, problem in problems.items())
     if math.isfinite(free := catalog.free_bytes()):
         opened = dataclasses.replace(opened, free=int(free))
     for cluster_id in cluster_ids:
@@ -157,7 +170,7 @@ def _intact_points(
 def _require_none_overlooked(catalog: Catalog, cluster_id: str, listed: t.Iterable[ListedPoint], newest: str) -> None:
     """Raise CopyFailed if a snapshot that restic has skipped may be a later point of the swarm than `newest`.
 
-    Such a point has its seal or its data in `volumes`, so other unreadable snapshots do not prevent a backup.
+    Such a point has its seal or its data in a store, so other unreadable snapshots do not prevent a backup.
     """
     listing = catalog.read_listing(cluster_id)
     snapshots = listing.snapshots
@@ -190,7 +203,7 @@ def store(
     _require_own_id(listing, point)
     damage, doubt = _damage(catalog)
     lines = list(_future_warnings(listing, point))
-    point = with_full_ids(point, [*listing.snapshots.data.get(point.id, ()), *listing.unreadable_data])
+    point = with_full_ids(point, listing.data_of(point.id))
     point = dataclasses.replace(point, failures=[*point.failures, *damage.failures_of(point)])
     point = _share_kept_copies(catalog, listing, point)
     point = _with_stored_kept_copies(catalog, listing, _without_removed_data(catalog, listing, point))
@@ -211,9 +224,9 @@ def store(
         return dataclasses.replace(stored, damage=damage.describe(catalog.repository))
     if doubt and not listing.unreadable:  # unreadable snapshots fail the retention below
         return dataclasses.replace(stored, retention_problem=doubt, is_retention_postponed=True)
-    if not doubt and any(upload.run == point.id for upload in listing.notes.unfinished):
+    if not doubt and (uploads := [upload for upload in listing.notes.unfinished if upload.run == point.id]):
         with contextlib.suppress(SwarmError):  # locked or append-only, which costs at most ten minutes of the upload
-            catalog.index_uploads()
+            catalog.index_uploads(uploads)
     if undo := listing.notes.undo_ids([point.cluster_id]):
         stored.retention_lines.append(
             f"Kept the data from before the restores in place {', '.join(undo)}. quorate.swarm.remove_points removes it"

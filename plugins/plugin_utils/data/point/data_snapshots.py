@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The snapshots of one swarm in the repository of the volumes, by recovery point. Pure.
+"""The snapshots of one swarm in the stores of a repository, by recovery point. Pure.
 
-Before a point is written, a marker snapshot, the seal, is stored beside its data. Data without a seal is therefore left
+Before a point is written, a marker snapshot, the seal, is stored in the shared store. Data without a seal is therefore left
 by a killed run, and data with a seal belongs to a point, even if that is missing from the listing of the points.
 """
 
@@ -12,7 +12,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import SHARED_STORE, tag_value
 
 #: Tag of the snapshots of volumes, dumps and images.
 DATA_TAG = "quorate-swarm-data"
@@ -21,11 +21,17 @@ SEALING_TAG = "sealing=1"
 SEAL_TAG = "quorate-swarm-seal"
 
 
+def store_of(snapshot: t.Mapping[str, t.Any]) -> str:
+    """The store of an entry of restic snapshots, as the listing of a whole repository records it."""
+    return str(snapshot.get("store", SHARED_STORE))
+
+
 class DataSnapshots:
     """The listing of one repository.
 
     Attributes:
         data, seals: The IDs of these snapshots, by the ID of their point.
+        stores: The store of each snapshot of data, by its ID.
         identities: By the ID of each snapshot of data, what restic copy preserves: its first ID, and that of its content.
     """
 
@@ -33,14 +39,17 @@ class DataSnapshots:
         self.data: dict[str, list[str]] = collections.defaultdict(list)
         self.seals: dict[str, list[str]] = collections.defaultdict(list)
         self.identities: dict[str, tuple[str, str]] = {}
+        self.stores: dict[str, str] = {}
         self._without_sealing_tag: set[str] = set()
         for snapshot in snapshots:
             point = tag_value(snapshot, "point")
             tags = snapshot.get("tags") or ()
-            if SEAL_TAG in tags:
+            store = store_of(snapshot)
+            if SEAL_TAG in tags and store == SHARED_STORE:
                 self.seals[point].append(snapshot["id"])
             elif DATA_TAG in tags:
                 self.data[point].append(snapshot["id"])
+                self.stores[snapshot["id"]] = store
                 self.identities[snapshot["id"]] = snapshot.get("original") or snapshot["id"], snapshot.get("tree", "")
                 if SEALING_TAG not in tags:
                     self._without_sealing_tag.add(point)

@@ -29,7 +29,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.needs import Needs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
-VERSION = 2
+VERSION = 3
 REVIEW_VERSION = 3
 #: The restic repository with the seals, and with the data that releases before 2.0.0 stored for all hosts.
 SHARED_STORE = "volumes"
@@ -94,6 +94,7 @@ class Copy(StoredData):
 
     node_id: str
     uses: list[Use]
+    store: str = SHARED_STORE  #: the restic repository with its snapshot
     lineage: str = ""  #: identifies the data, whatever its node and name are later
     path: str = ""  #: where a bind mount or a bound volume was on its node, without symbolic links
     is_proven: bool = False  #: whether the producer of a dump has confirmed its length
@@ -145,6 +146,7 @@ class SavedImage:
     #: The nodes for which it was saved only because no registry is known to have it.
     optional_node_ids: list[str] = dataclasses.field(default_factory=list)
     architecture: str = ""  #: of the engines of its nodes; empty before release 1.4.0
+    store: str = SHARED_STORE  #: the restic repository with its snapshot
 
     @property
     def key(self) -> str:
@@ -433,8 +435,8 @@ class Point:
         try:
             document = parse_json(text, {"version": int}, f"the manifest of recovery point {name}", REPLY_SIZE)
             version = document["version"]
-            if version not in (1, VERSION):
-                cause = f"it has version {version}, and this release reads versions 1 and {VERSION}"
+            if not 1 <= version <= VERSION:
+                cause = f"it has version {version}, and this release reads versions 1 to {VERSION}"
                 raise BadArchive(attempted, cause, "Use the release of quorate.swarm that wrote it", version=version)
             point = decode(cls, document, "manifest")
             return _completed(point) if version == 1 else point
@@ -449,6 +451,16 @@ class Point:
     @property
     def snapshots(self) -> set[str]:
         return {*(copy.snapshot for copy in self.copies), *(image.snapshot for image in self.images)}
+
+    @property
+    def snapshots_by_store(self) -> dict[str, set[str]]:
+        found = collections.defaultdict(set)
+        for store, snapshot in (
+            *((copy.store, copy.snapshot) for copy in self.copies),
+            *((image.store, image.snapshot) for image in self.images),
+        ):
+            found[store].add(snapshot)
+        return dict(found)
 
     @property
     def size(self) -> int:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The snapshots in the repository of the volumes that belong to no recovery point (docs/reference/recovery_point_format.md). Pure."""
+"""The snapshots in the stores that belong to no recovery point (docs/reference/recovery_point_format.md). Pure."""
 
 from __future__ import annotations
 
@@ -10,7 +10,12 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.note_tags import UNDO_TAG, UNPRUNED_TAG, UPLOAD_TAG
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import created_of, tag_value
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import store_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+    SHARED_STORE,
+    created_of,
+    tag_value,
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -18,6 +23,7 @@ class Note:
     snapshot: str
     cluster_id: str
     run: str  #: the start of the run that wrote it, in the form of a point's ID
+    store: str = SHARED_STORE
 
     def days_from(self, time: str) -> float:
         """The absolute distance in days, so that a note dated in the future also counts as old."""
@@ -39,7 +45,7 @@ class Notes:
         begun: dict[tuple[str, str], list[Note]] = {}
         for snapshot in oldest_first:
             tags = snapshot.get("tags") or ()
-            note = Note(snapshot["id"], tag_value(snapshot, "swarm"), tag_value(snapshot, "point"))
+            note = Note(snapshot["id"], tag_value(snapshot, "swarm"), tag_value(snapshot, "point"), store_of(snapshot))
             upload = note.cluster_id, tag_value(snapshot, "upload")
             if not created_of(note.run):
                 continue

@@ -9,7 +9,6 @@ import collections
 import concurrent.futures
 import contextlib
 import dataclasses
-import itertools
 import json
 import math
 import os
@@ -22,7 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
     OPEN_TIMEOUT,
     READ_CONFIG,
     UNLOCK,
-    Listing,
+    NoRepository,
     ResticProgram,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import series_of
@@ -35,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArc
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_tree
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import directory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.password_change import change_password
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import contents_of, digest_of
@@ -58,6 +58,16 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses i
     proving_losses,
     read_file,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import (
+    all_stores,
+    create_shared_store,
+    for_each,
+    list_stores,
+    open_stores,
+    recorded_stores,
+    snapshot_files,
+    unreadable_files,
+)
 
 #: The tag of the snapshot of every recovery point.
 POINT_TAG = "quorate-swarm-point"
@@ -74,20 +84,34 @@ _SHORTEST_ID = 4
 
 @dataclasses.dataclass(frozen=True)
 class RepositoryListing:
-    """The snapshots of one swarm in the restic repositories `points` and `volumes`."""
+    """The snapshots of one swarm in `points` and in the stores."""
 
     points: list[ListedPoint]  #: newest first
     snapshots: DataSnapshots
     unreadable: list[str]  #: the snapshot files, of any swarm, that restic has skipped or that are corrupt
     notes: Notes = dataclasses.field(default_factory=Notes)  #: of all swarms
+    #: Why the store of a host could not be listed, by its name. `unreadable` has that name too.
+    failures: dict[str, str] = dataclasses.field(default_factory=dict)
 
     @property
     def unreadable_data(self) -> list[str]:
-        """The IDs of the skipped snapshots of `volumes`. They exist, but their tags are unknown."""
-        return [path.rpartition("/")[2] for path in self.unreadable if path.startswith(VOLUMES)]
+        """The paths of the skipped snapshots of the stores. They exist, but their tags are unknown."""
+        return [path for path in self.unreadable if path.startswith(VOLUMES)]
+
+    def data_of(self, point_id: str) -> dict[str, list[str]]:
+        """The IDs of the snapshots that may have data of a point, by their store."""
+        found = _by_store(
+            (self.snapshots.stores[snapshot], snapshot) for snapshot in self.snapshots.data.get(point_id, ())
+        )
+        for path in self.unreadable_data:
+            store, dummy, snapshot = path.partition("/snapshots/")
+            found[store].append(snapshot)
+        return found
 
     def require_whole(self) -> None:
         """Raise Refused if restic has skipped a snapshot, because data that looks unused might belong to a skipped point."""
+        for store, problem in self.failures.items():
+            raise Refused("apply retention", f"{store} cannot be listed. {problem}", "Nothing was removed")
         if self.unreadable:
             raise Refused(
                 "apply retention",
@@ -124,26 +148,57 @@ class Catalog:
         """Remove what failed uploads have left in a directory, and rebuild a corrupt index. Returns warnings."""
         if not self._directory:
             return []
-        warnings = directory.tidy(self._directory, lambda: self._volumes)
+        warnings = directory.tidy(self._directory, self.repository.restic)
         return [*warnings, *directory.repair_points_index(self._directory, lambda: self._points)]
 
     def prepare(self, *, check_mode: bool, known: t.Container[str] = ()) -> bool:
-        """Verify that both repositories open, or create them if that is allowed.
+        """Verify that `points` and `volumes` open, or create them if that is allowed.
 
         `known` has the labels of the places at which a repository has existed, so that none may be created there.
         Returns whether one was or would be created.
         """
+        self.repository.require_password()
         is_created = self._open_or_create(check_mode=check_mode, known=known)
         if not check_mode:
             self.repository.add_quick_keys()
         return is_created
+
+    def change_password(self, others: t.Iterable[Repository], *, check_mode: bool) -> str:
+        """Move an existing repository to its current password. Returns a line for the report if that was needed."""
+        repository = self.repository
+        file = repository.stored_password_file
+        if not change_password(repository, lambda: all_stores(repository), others, check_mode=check_mode):
+            return ""
+        if check_mode:
+            return f"{repository.label} would be moved to its new password" + (f", and {file} deleted" if file else "")
+        self.repository = repository.with_password(repository.given_password)
+        self.repository.add_quick_keys()
+        moved = f"{repository.label} now opens only with its new password" + (
+            f", and {file} is deleted" if file else ""
+        )
+        return f"{moved}. Whoever has an earlier copy of it and the old password can still decrypt it"
+
+    def open_stores(self, stores: t.Collection[str]) -> dict[str, str]:
+        """Make stores ready for uploads. Returns why some are not, by their name. The points must have been listed."""
+        of_points = self.last_listing or []
+        if {VOLUMES, *recorded_stores(of_points)}.issuperset(stores):
+            return open_stores(self.repository, stores, of_points)
+        with self._room():
+            problems = open_stores(self.repository, stores, of_points)
+        self.listed()
+        return problems
+
+    @property
+    def stores(self) -> list[str]:
+        """The stores at the last listing."""
+        return all_stores(self.repository, self.last_listing)
 
     def _open_or_create(self, *, check_mode: bool, known: t.Container[str]) -> bool:
         repository = self.repository
         has_existed = repository.swarm_label in known
         if repository.is_directory and repository.initialize:
             is_absent = not os.path.exists(repository.address(POINTS))
-            if is_absent and has_existed:  # before a new password is generated
+            if is_absent and has_existed:
                 raise self._vanished()
             if is_absent and check_mode:
                 return True
@@ -162,9 +217,10 @@ class Catalog:
         missing = run_concurrently(lambda: is_missing(parts[0]), lambda: is_missing(parts[1]))
         if any(missing) and has_existed:
             raise self._vanished()
-        if not check_mode:
-            for restic in itertools.compress(parts, missing):
-                restic.run(["init"])  # one at a time: the first may create the bucket
+        if missing[0] and not check_mode:
+            parts[0].run(["init"])  # it may create the bucket
+        if missing[1] and not check_mode:
+            create_shared_store(repository)
         return any(missing)
 
     def _vanished(self) -> Refused:
@@ -180,7 +236,7 @@ class Catalog:
         self.last_listing = listing.snapshots
         listed = listed_points(with_tags(listing.snapshots, POINT_TAG))
         is_explained = listing.is_whole or corrupt_snapshots(self.repository, POINTS).issuperset(listing.unreadable)
-        self.skipped = [] if is_explained else _snapshot_files(POINTS, listing.unreadable)
+        self.skipped = [] if is_explained else snapshot_files(POINTS, listing.unreadable)
         if self.skipped and self._needs_all_points:
             raise CopyFailed(
                 "find the newest recovery point",
@@ -192,21 +248,17 @@ class Catalog:
 
     def read_listing(self, cluster_id: str) -> RepositoryListing:
         tag = f"swarm={cluster_id}"
-        of_points, of_data = run_concurrently(
-            lambda: self._points.listing("--no-lock"),
-            lambda: self._volumes.listing("--no-lock"),
-        )
-        unreadable = [*self._unreadable_files(POINTS, of_points), *self._unreadable_files(VOLUMES, of_data)]
+        of_points = self._points.listing("--no-lock")
         self.last_listing = of_points.snapshots
-        listed = listed_points(with_tags(of_points.snapshots, POINT_TAG, tag))
+        of_data = list_stores(self.repository, self.stores)
+        unreadable = unreadable_files(POINTS, of_points, corrupt_snapshots(self.repository, POINTS))
         return RepositoryListing(
-            listed, DataSnapshots(with_tags(of_data.snapshots, tag)), unreadable, Notes.of(of_data.snapshots)
+            listed_points(with_tags(of_points.snapshots, POINT_TAG, tag)),
+            DataSnapshots(with_tags(of_data.snapshots, tag)),
+            [*unreadable, *of_data.unreadable],
+            Notes.of(of_data.snapshots),
+            of_data.failures,
         )
-
-    def _unreadable_files(self, part: str, listing: Listing) -> list[str]:
-        """The snapshot files that restic has skipped, or could read only from its cache."""
-        cached = corrupt_snapshots(self.repository, part).intersection(snapshot["id"] for snapshot in listing.snapshots)
-        return _snapshot_files(part, [*listing.unreadable, *sorted(cached)])
 
     def read(self, listed: ListedPoint) -> Point:
         if listed.snapshot not in self._manifests:
@@ -282,7 +334,8 @@ class Catalog:
         with self._room():
             _back_up(self._volumes, point, [SEAL_TAG, *tags], staging, [_SEAL])
             if self._directory:
-                sync_tree(self._directory / VOLUMES)  # rclone does not sync what it stores
+                for store in point.snapshots_by_store:
+                    sync_tree(self._directory / store)  # rclone does not sync what it stores
             _back_up(self._points, point, [*point_tags, *([COMPLETE_TAG] if point.is_complete else [])], staging, names)
         return ListedPoint(point.id, point.cluster_id, point.is_complete, "", series, contents, count, point.size)
 
@@ -293,7 +346,8 @@ class Catalog:
         """
         wanted = set(ids)
         seals = [snapshot for identifier in ids for snapshot in listing.snapshots.seals.get(identifier, ())]
-        data = [snapshot for identifier in ids for snapshot in listing.snapshots.data.get(identifier, ())]
+        data = (snapshot for identifier in ids for snapshot in listing.snapshots.data.get(identifier, ()))
+        by_store = _by_store((listing.snapshots.stores[snapshot], snapshot) for snapshot in data)
         manifests = []
         for listed in listing.points:
             if listed.id in wanted:
@@ -301,11 +355,14 @@ class Catalog:
         with self._room():
             self._volumes.forget(seals, prune=False, wait=wait)
             _forget(self._points, manifests, wait=wait)
-            _forget(self._volumes, data, wait=wait)
+            for_each(lambda store: _forget(self.repository.restic(store), by_store[store], wait=wait), by_store)
 
     def forget_notes(self, notes: t.Iterable[Note], *, wait: bool) -> None:
+        by_store = _by_store((note.store, note.snapshot) for note in notes)
         with self._room():
-            self._volumes.forget([note.snapshot for note in notes], prune=False, wait=wait)
+            for_each(
+                lambda store: self.repository.restic(store).forget(by_store[store], prune=False, wait=wait), by_store
+            )
 
     def note_unpruned(self, now: str) -> None:
         with self._room():
@@ -314,12 +371,21 @@ class Catalog:
     def prune(self, *, wait: bool) -> None:
         """Delete what belongs to no snapshot, including the packs of unfinished uploads."""
         with self._room():
-            self._prune(self._volumes, wait=wait)
-            self._prune(self._points, wait=wait)
+            errors = []
+            for part in (*self.stores, POINTS):  # one at a time: each may use half of the free space
+                try:
+                    self._prune(self.repository.restic(part), wait=wait)
+                except NoRepository:
+                    continue
+                except SwarmError as error:
+                    errors.append(error)
+            if errors:
+                raise errors[0]
 
-    def index_uploads(self) -> None:
+    def index_uploads(self, uploads: t.Iterable[Note]) -> None:
         """Let the next backup reuse all that an unfinished one has sent. restic writes an index only every ten minutes."""
-        self._volumes.run_once(["rebuild-index", "--quiet"])
+        stores = {upload.store for upload in uploads}
+        for_each(lambda store: self.repository.restic(store).run_once(["rebuild-index", "--quiet"]), stores)
 
     def free_bytes(self) -> float:
         """The free space of the repository. A remote backend counts as unlimited."""
@@ -355,8 +421,11 @@ def listed_points(snapshots: t.Iterable[t.Mapping[str, t.Any]]) -> list[ListedPo
     return points.newest_first(found)
 
 
-def _snapshot_files(part: str, ids: t.Iterable[str]) -> list[str]:
-    return [f"{part}/snapshots/{name}" for name in ids]
+def _by_store(snapshots: t.Iterable[tuple[str, str]]) -> dict[str, list[str]]:
+    found = collections.defaultdict(list)
+    for store, snapshot in snapshots:
+        found[store].append(snapshot)
+    return found
 
 
 def _back_up(restic: ResticProgram, point: Point, tags: t.Iterable[str], staging: Path, names: t.Iterable[str]) -> None:
@@ -365,29 +434,38 @@ def _back_up(restic: ResticProgram, point: Point, tags: t.Iterable[str], staging
     restic.run([*command, "--", *sorted(names)], directory=staging)
 
 
-def with_full_ids(point: Point, listed: t.Sequence[str]) -> Point:
-    """Replace the IDs that the nodes reported by those that the repository lists. What it lacks becomes a failure. Pure."""
-    by_start = collections.defaultdict(list)
-    for full_id in listed:
-        by_start[full_id[:_SHORTEST_ID]].append(full_id)
+def with_full_ids(point: Point, listed: t.Mapping[str, t.Sequence[str]]) -> Point:
+    """Replace the IDs that the nodes reported by those that their own stores list. What these lack becomes a failure. Pure."""
     full = {}
-    for given in filter(None, point.snapshots):
-        found = [candidate for candidate in by_start[given[:_SHORTEST_ID]] if candidate.startswith(given)]
-        if len(found) == 1:
-            full[given] = found[0]
-    optional = {image.snapshot for image in point.images if image.is_optional}
-    missing = point.names_of(point.snapshots - full.keys() - optional)
+    for store, reported in point.snapshots_by_store.items():
+        by_start = collections.defaultdict(list)
+        for full_id in listed.get(store, ()):
+            by_start[full_id[:_SHORTEST_ID]].append(full_id)
+        for given in filter(None, reported):
+            found = [candidate for candidate in by_start[given[:_SHORTEST_ID]] if candidate.startswith(given)]
+            if len(found) == 1:
+                full[store, given] = found[0]
+    lost_copies = [copy for copy in point.copies if (copy.store, copy.snapshot) not in full]
+    lost_images = [
+        image for image in point.images if (image.store, image.snapshot) not in full and not image.is_optional
+    ]
+    lost = dataclasses.replace(point, copies=lost_copies, images=lost_images)
     return dataclasses.replace(
         point,
         copies=[
-            dataclasses.replace(copy, snapshot=full[copy.snapshot]) for copy in point.copies if copy.snapshot in full
+            dataclasses.replace(copy, snapshot=full[copy.store, copy.snapshot])
+            for copy in point.copies
+            if (copy.store, copy.snapshot) in full
         ],
         images=[
-            dataclasses.replace(image, snapshot=full[image.snapshot])
+            dataclasses.replace(image, snapshot=full[image.store, image.snapshot])
             for image in point.images
-            if image.snapshot in full
+            if (image.store, image.snapshot) in full
         ],
-        failures=[*point.failures, *(f"The repository does not list the snapshot of {name}." for name in missing)],
+        failures=[
+            *point.failures,
+            *(f"The repository does not list the snapshot of {name}." for name in lost.names_of(lost.snapshots)),
+        ],
     )
 
 

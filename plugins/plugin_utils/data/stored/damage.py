@@ -27,13 +27,15 @@ class DamagedSnapshot:
 
 @dataclasses.dataclass(frozen=True)
 class RepositoryDamage:
-    """The findings of restic check in the repository `volumes`. The object is falsy if there are none."""
+    """The findings of restic check in the stores. The object is falsy if there are none."""
 
     found: str = ""  #: when it was first seen
     missing_packs: list[str] = dataclasses.field(default_factory=list)  #: which the index still names
     corrupt_packs: list[str] = dataclasses.field(default_factory=list)
     snapshots: list[DamagedSnapshot] = dataclasses.field(default_factory=list)  #: those known to need lost content
     version: int = VERSION
+    #: The store of each of those packs. Before release 2.0.0, all were in VOLUMES.
+    stores: dict[str, str] = dataclasses.field(default_factory=dict)
 
     def __bool__(self) -> bool:
         return bool(self.found)
@@ -79,10 +81,12 @@ class RepositoryDamage:
     def _repair(self, repository: Repository) -> t.Iterator[str]:
         yield "If you have intact copies of these files, put them back."
         if self.corrupt_packs:
-            files = ", ".join(f"{VOLUMES}/data/{pack[:2]}/{pack}" for pack in self.corrupt_packs)
+            files = ", ".join(f"{self.stores.get(pack, VOLUMES)}/data/{pack[:2]}/{pack}" for pack in self.corrupt_packs)
             yield f"If not, move {files} out of the repository, and keep that for salvage."
         yield "After the following command, the next backup stores again whatever still exists."
-        yield repository.index_repair(VOLUMES)
+        yield repository.index_repair(
+            *sorted({self.stores.get(pack, VOLUMES) for pack in (*self.missing_packs, *self.corrupt_packs)})
+        )
 
     def _removal(self, repository: Repository) -> t.Iterator[str]:
         if not self.snapshots:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Look for damage in the repository of the volumes, and keep its record. It runs restic on the controller."""
+"""Look for damage in the stores of a repository, and keep its record. It runs restic on the controller."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT, NoRepository
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
@@ -32,6 +32,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage i
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import ID, find_losses, read_file
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.nightly_check import find_new_losses
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import all_stores, for_each
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import BadResult, decode
 
 _TAGS = f"quorate-swarm-damage,version={VERSION}"
@@ -49,12 +50,14 @@ class DamageCheck:
         self._repository = repository
         self._listing = listing
         self._points = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT)
-        self._volumes = repository.restic(VOLUMES)
+
+    @functools.cached_property
+    def _of_points(self) -> list[dict[str, t.Any]]:
+        return self._points.snapshots("--no-lock") if self._listing is None else self._listing
 
     @functools.cached_property
     def _records(self) -> list[dict[str, t.Any]]:
-        listing = self._points.snapshots("--no-lock") if self._listing is None else self._listing
-        return sorted(with_tags(listing, *_TAGS.split(",")), key=serial_of)
+        return sorted(with_tags(self._of_points, *_TAGS.split(",")), key=serial_of)
 
     def recorded(self) -> RepositoryDamage:
         """The findings of the last check. An unreadable record is ignored."""
@@ -88,28 +91,46 @@ class DamageCheck:
         `read_errors` is what a check that read the packs has printed. Those that it names are read again.
         """
         before = self.read_record()
-        if before or read_errors:
-            losses = find_losses(self._volumes, read_errors, before.corrupt_packs)
-        else:
-            losses = find_new_losses(self._repository)
+        stores = all_stores(self._repository, self._of_points)
+        results = for_each(lambda store: self._check_store(store, before, read_errors), stores)
         damage = RepositoryDamage()
-        if losses:
-            packs = [*losses.missing_packs, *losses.corrupt_packs]
-            snapshots = self._snapshots_with({"--pack": packs, "--blob": losses.content})
-            found = before.found or moment_text()
-            damage = RepositoryDamage(found, losses.missing_packs, losses.corrupt_packs, snapshots)
+        if any(results):
+            damage = RepositoryDamage(
+                before.found or moment_text(),
+                sorted(pack for result in results for pack in result.missing_packs),
+                sorted(pack for result in results for pack in result.corrupt_packs),
+                sorted(snapshot for result in results for snapshot in result.snapshots),
+                stores={pack: store for result in results for pack, store in result.stores.items()},
+            )
         if damage != before:
             with contextlib.suppress(SwarmError):  # read-only, append-only or full. The caller still reports the damage
                 self._record(damage)
         return damage
 
-    def _snapshots_with(self, wanted: t.Mapping[str, t.Sequence[str]]) -> list[DamagedSnapshot]:
+    def _check_store(self, store: str, before: RepositoryDamage, read_errors: str) -> RepositoryDamage:
+        try:
+            if before or read_errors:
+                losses = find_losses(self._repository.restic(store), read_errors, before.corrupt_packs)
+            else:
+                losses = find_new_losses(self._repository, store)
+        except NoRepository:
+            if store == VOLUMES:
+                raise
+            return RepositoryDamage()  # the listing shows which points lack their data
+        if not losses:
+            return RepositoryDamage()
+        packs = [*losses.missing_packs, *losses.corrupt_packs]
+        snapshots = self._snapshots_with(store, {"--pack": packs, "--blob": losses.content})
+        stores = dict.fromkeys(packs, store)
+        return RepositoryDamage(moment_text(), losses.missing_packs, losses.corrupt_packs, snapshots, stores=stores)
+
+    def _snapshots_with(self, store: str, wanted: t.Mapping[str, t.Sequence[str]]) -> list[DamagedSnapshot]:
         """Find the snapshots that the damage affects.
 
         restic find names the snapshot of each match, and of each tree that it cannot load.
         """
         printed = io.BytesIO()
-        restic = self._volumes.with_timeout(_SEARCH_TIMEOUT)
+        restic = self._repository.restic(store).with_timeout(_SEARCH_TIMEOUT)
         # The cache hides the loss of a pack of trees, but without it each tree is a request to the backend.
         command = ["find", "--json", "--no-lock", *(["--no-cache"] if self._repository.local_path else [])]
         for option, ids in wanted.items():
@@ -119,7 +140,9 @@ class DamageCheck:
                 except CopyFailed:
                     continue  # what it has printed until then still counts
         named = set(ID.findall(printed.getvalue().decode(errors="replace")))
-        snapshots = (snapshot for snapshot in self._volumes.snapshots("--no-lock") if snapshot["id"] in named)
+        snapshots = (
+            snapshot for snapshot in self._repository.restic(store).snapshots("--no-lock") if snapshot["id"] in named
+        )
         return sorted(
             DamagedSnapshot(tag_value(snapshot, "swarm"), tag_value(snapshot, "point"), snapshot["id"])
             for snapshot in snapshots

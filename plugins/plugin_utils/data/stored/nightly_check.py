@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check the repository of the volumes without walking the trees of old snapshots again. It runs restic on the controller.
+"""Check a store without walking the trees of old snapshots again. It runs restic on the controller.
 
 restic check proves that the storage has every pack of the index, and that the index has all content of each snapshot. Snapshots
 and index files never change, so the second proof holds for as long as none of those index files is gone. A check of all packs and
@@ -48,22 +48,24 @@ class PassedCheck:
         return has_index and bool(view.snapshots) and 0 <= time.time() - self.walked < WALK_INTERVAL
 
 
-def find_new_losses(repository: Repository) -> Losses:
-    """Like find_losses(), for a repository without known damage. Raises SwarmError."""
+def find_new_losses(repository: Repository, store: str) -> Losses:
+    """Like find_losses(), for a store without known damage. Raises SwarmError."""
     # It also has the cache for the view: restic would drop the hidden snapshots from the usual one.
-    directory = cache_directory(repository.controller_environment) / repository.swarm_label
+    directory = cache_directory(repository.controller_environment) / (
+        repository.swarm_label + store.removeprefix(VOLUMES)
+    )
     view = None
     with contextlib.suppress(SwarmError, OSError, ValueError), contextlib.ExitStack() as stack:
-        view = stack.enter_context(open_view(repository))
+        view = stack.enter_context(open_view(repository, store))
         passed = decode(PassedCheck, read_json(directory / _RECORD, dict))
         if passed.holds_for(view):
             address = view.show(view.snapshots.difference(passed.snapshots))
             _link_checked_index(directory, passed)
-            repository.restic_at(address, directory).run(CHECK)
+            repository.restic_at(store, address, directory).run(CHECK)
             _remember(directory, view, passed.walked)
             return Losses([], [], [])
     shutil.rmtree(directory, ignore_errors=True)
-    losses = find_losses(repository.restic(VOLUMES))
+    losses = find_losses(repository.restic(store))
     if view and not losses:
         _remember(directory, view, int(time.time()))
     return losses

@@ -9,16 +9,20 @@ import contextlib
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import suspects_index, suspects_packs
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT, NoRepository
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import corrupt_snapshots
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import all_stores
 
 
-def with_proven_losses(repository: Repository, options: Json, result: Json) -> Json:
-    """The result of swarm_data_verify, in which an untested trial has failed if the repository has lost its data."""
+def with_proven_losses(repository: Repository, options: Json, result: Json, stores: t.Iterable[str]) -> Json:
+    """The result of swarm_data_verify, in which an untested trial has failed if the repository has lost its data.
+
+    `stores` are those from which the host has read.
+    """
     trials = list(result.get("trials") or ())
     corrupt = [number for number, trial in enumerate(trials) if _has_met_corruption(trial)]
     if corrupt:
@@ -30,7 +34,7 @@ def with_proven_losses(repository: Repository, options: Json, result: Json) -> J
         return result
     for number in untested:
         if suspects_index(problem := trials[number]["problem"]):
-            trials[number] = {**trials[number], "problem": f"{problem} {repository.index_repair(VOLUMES)}"}
+            trials[number] = {**trials[number], "problem": f"{problem} {repository.index_repair(*stores)}"}
     try:
         intact = _intact_snapshots(repository) if untested else set()
     except SwarmError:
@@ -56,9 +60,13 @@ def _record_corruption(repository: Repository, errors: str) -> str:
 
 
 def _intact_snapshots(repository: Repository) -> set[str]:
-    """The listed snapshots of the volumes, without those that are proven to be damaged. Raises SwarmError."""
-    listed = repository.restic(VOLUMES).with_timeout(OPEN_TIMEOUT).snapshot_ids()
-    damaged = corrupt_snapshots(repository, VOLUMES)
+    """The listed snapshots of all stores, without those that are proven to be damaged. Raises SwarmError."""
+    listed = set()
+    damaged = set()
+    for store in all_stores(repository):
+        with contextlib.suppress(NoRepository):
+            listed |= repository.restic(store).with_timeout(OPEN_TIMEOUT).snapshot_ids()
+        damaged |= corrupt_snapshots(repository, store)
     with contextlib.suppress(SwarmError):
         damaged.update(snapshot.id for snapshot in DamageCheck(repository).check().snapshots)
     return listed - damaged

@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import other_contents
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DataSnapshots
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
@@ -37,7 +37,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verificat
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import POINT_TAG, Catalog, listed_points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import corrupt_snapshots
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import list_stores
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
 
 State = t.Literal["complete", "incomplete", "damaged", "unchecked"]
@@ -101,7 +101,7 @@ def read_overview(repository: Repository, *, inspect: int, cluster_id: str = "")
     listed = [point for point in of_all_swarms if cluster_id in ("", point.cluster_id)]
     swarms = sorted({point.cluster_id for point in listed})
     # The data is listed second: a running backup stores it before its point.
-    snapshots = _data_snapshots(repository, swarms, problems)
+    snapshots = _data_snapshots(catalog, swarms, problems)
     verified = _verifications(repository, swarms, problems)
     manifests = _manifests(catalog, listed, inspect)
     damage = DamageCheck(repository).recorded()
@@ -163,16 +163,19 @@ def _kept(listed: ListedPoint, sample: Point | None, review: Review) -> t.Iterat
             yield f"{next(iter(names), 'a volume')}, {expiry_of(baseline, kept)}: {kept.reason}"
 
 
-def _data_snapshots(repository: Repository, swarms: t.Iterable[str], problems: list[str]) -> dict[str, DataSnapshots]:
+def _data_snapshots(catalog: Catalog, swarms: t.Iterable[str], problems: list[str]) -> dict[str, DataSnapshots]:
     """The data snapshots of each swarm; empty if they cannot be listed."""
     by_swarm = collections.defaultdict(list)
     try:
-        listing = repository.restic(VOLUMES).listing("--no-lock")
+        listing = list_stores(catalog.repository, catalog.stores)
     except SwarmError as error:
         problems.append(f"Its data cannot be listed. {error}")
         return {}
-    if not listing.is_whole and not corrupt_snapshots(repository, VOLUMES).issuperset(listing.unreadable):
-        problems.append(f"restic cannot read these files in {VOLUMES}/snapshots: {abridged(listing.unreadable)}.")
+    if listing.failures:
+        problems += [f"Its data in {store} cannot be listed. {problem}" for store, problem in listing.failures.items()]
+        return {}
+    if skipped := [path for path in listing.unreadable if path not in listing.corrupt]:
+        problems.append(f"restic cannot read these files: {abridged(skipped)}.")
         return {}
     for snapshot in listing.snapshots:
         by_swarm[tag_value(snapshot, "swarm")].append(snapshot)

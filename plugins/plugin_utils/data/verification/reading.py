@@ -12,13 +12,19 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage, suspects_index
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed, ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import (
+    NoRepository,
+    ResticFailed,
+    ResticProgram,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import is_host_store
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import tag_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ReadPart
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import find_losses
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import all_stores, for_each
 
 #: The tag of the snapshot that says which part was read last. docs/reference/recovery_point_format.md describes it.
 TAG = "quorate-swarm-reading"
@@ -42,18 +48,22 @@ def read_next_part(repository: Repository, parts: int, directory: Path, *, check
     if check_mode:
         return ReadPart(repository.label, part, parts)
     errors = {}
-    for which in (POINTS, VOLUMES):
-        if failure := _read(repository, which, part, parts):
+    everything = [POINTS, *all_stores(repository)]
+    for which, failure in zip(
+        everything, for_each(lambda name: _read(repository, name, part, parts), everything), strict=True
+    ):
+        if failure:
             errors[which] = failure
+    of_stores = " ".join(error.messages for which, error in errors.items() if which != POINTS)
     problems = [f"restic check of {which} failed: {error.cause.rstrip('.')}." for which, error in errors.items()]
     is_damaged = any(map(shows_damage, errors.values()))
     with contextlib.suppress(SwarmError):
         if POINTS in errors and find_losses(restic, errors[POINTS].messages):
             is_damaged = True
     with contextlib.suppress(SwarmError):
-        if VOLUMES not in errors:
+        if errors.keys() <= {POINTS}:
             DamageCheck(repository).recheck()
-        elif damage := DamageCheck(repository).check(errors[VOLUMES].messages):
+        elif damage := DamageCheck(repository).check(of_stores):
             problems.append(damage.describe(repository))
             is_damaged = True
     problems += [error.remedy for error in errors.values() if suspects_index(error.messages)]
@@ -80,7 +90,7 @@ def _read(repository: Repository, which: str, part: int, parts: int) -> ResticFa
     try:
         repository.restic(which).run(["check", "--quiet", "--no-lock", f"--read-data-subset={part}/{parts}"])
     except ResticFailed as error:
-        return error
+        return None if isinstance(error, NoRepository) and is_host_store(which) else error
     return None
 
 

@@ -1,0 +1,89 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find what an installation must do before its next backup, and carry out a change of password. It runs on the controller."""
+
+from __future__ import annotations
+
+import dataclasses
+import shutil
+import typing as t
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import copies_of, main_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.route_trial import repository_exists
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import recorded_stores
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import FORMER_PASSWORDS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+
+
+@dataclasses.dataclass
+class SetupReview:
+    to_do: list[str] = dataclasses.field(default_factory=list)  #: in the imperative
+    lines: list[str] = dataclasses.field(default_factory=list)  #: what was or will be changed
+    failures: list[str] = dataclasses.field(default_factory=list)  #: of a change of password
+    changed: bool = False
+
+
+def review_setup(settings: Settings, *, check_mode: bool) -> SetupReview:
+    """Review every destination of backups. One that fails does not hide the others."""
+    review = SetupReview()
+    configured = list(_data_repositories(settings))
+    usable = [repository for repository in configured if isinstance(repository, Repository)]
+    for repository in configured:
+        try:
+            if isinstance(repository, SwarmError):
+                raise repository
+            _review_repository(review, repository, usable, check_mode=check_mode)
+        except SwarmError as error:
+            # These are no failures, because a password file may be installed later, and a restore needs only one repository.
+            problems = review.failures if settings.get(FORMER_PASSWORDS) else review.to_do
+            problems.append(f"correct this, or backup_data will fail. {error}")
+    return review
+
+
+def _data_repositories(settings: Settings) -> t.Iterator[Repository | SwarmError]:
+    main = None
+    if settings.get(MAIN):
+        try:
+            main = main_repository(settings)
+            yield main
+        except SwarmError as error:
+            yield error
+    yield from (copy.parsed for copy in copies_of(settings, main))
+
+
+def _review_repository(
+    review: SetupReview, repository: Repository, others: t.Sequence[Repository], *, check_mode: bool
+) -> None:
+    if repository.backend != "rest" and not shutil.which("rclone"):
+        review.to_do.append("install rclone on the controller, which passes the data of the nodes on to the storage")
+    elif repository_exists(repository):
+        catalog = Catalog(repository)
+        review.to_do += _upgrade_steps(catalog)
+        repository.require_password()
+        # Only the user's list asks for a change. Without it, this run may prepare a restore from a read-only mirror.
+        is_preview = check_mode or not repository.former_passwords
+        if line := catalog.change_password(others, check_mode=is_preview):
+            review.lines.append(line if is_preview == check_mode else f"At the next backup, {line}")
+            review.changed |= bool(repository.former_passwords)
+    repository.require_password()
+
+
+def _upgrade_steps(catalog: Catalog) -> t.Iterator[str]:
+    """Say what a repository needs whose data was stored before each host had a store of its own."""
+    repository = catalog.repository
+    points = catalog.listed()
+    if not points or recorded_stores(catalog.last_listing or ()):
+        return
+    size = sum({point.cluster_id: point.size or 0 for point in reversed(points)}.values())
+    free = f", and {size_text(int(catalog.free_bytes()))} are free" if repository.is_directory else ""
+    yield (
+        f"make sure that {repository.label} has room, and the next backup the time, to store all data once more. "
+        f"That is up to {size_text(size)}{free}"
+    )
+    if not (repository.is_copy or repository.local_path):
+        yield f"replace the credentials for {repository.label} that nodes have had, because they open the whole storage"

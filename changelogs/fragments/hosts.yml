@@ -8,3 +8,5 @@ breaking_changes:
 security_fixes:
   - verify_backup - each node verifies its own data, and only a manager gets the archive and the unlock key. One run
     covers several swarms with different repositories.
+  - A killed run leaves no password or key on a node. Modules are pipelined unless sudo needs a terminal or logs its
+    input, and otherwise delete their own file. Run ``prepare`` to delete what earlier releases have left.

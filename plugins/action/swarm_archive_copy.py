@@ -12,12 +12,11 @@ import typing as t
 from pathlib import Path
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import shares_password
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import encryption
@@ -42,6 +41,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transf
     upload,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import (
     keep_remote_tmp,
     remove_remote_tmp,
@@ -51,6 +51,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.garbage_coll
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
     create_temporary_directory,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import listed_workers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import (
     backup_password,
     former_passwords,
@@ -61,7 +62,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
-class ActionModule(ActionBase):
+class ActionModule(PrivateAction):
     """Encrypts or decrypts the archive, sends it to the host, and runs the module there."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
@@ -81,6 +82,9 @@ class ActionModule(ActionBase):
 
     def _deliver(self, options: Json, settings: Settings, task_vars: t.Any) -> Json:
         """Put the archive into a temporary directory of the host, decrypted."""
+        here = self._task.delegate_to or task_vars["inventory_hostname"]
+        if settings.roles and listed_workers.is_distrusted(settings, here):
+            raise Refused(f"send the archive to {here}", "it is in the workers' group", listed_workers.REMEDY)
         archive = options["archive"]
         identity = options.pop("age_identity", "")
         if archive.endswith(ENCRYPTED):

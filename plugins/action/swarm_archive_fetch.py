@@ -14,8 +14,6 @@ import os
 import typing as t
 from pathlib import Path
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest, is_path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
@@ -36,6 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transf
     host_of_task,
     runs_on_controller,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
@@ -48,7 +47,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_di
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
-class ActionModule(ActionBase):
+class ActionModule(PrivateAction):
     """Runs the module, and fetches the file that it has prepared."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:

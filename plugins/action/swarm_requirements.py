@@ -11,10 +11,11 @@ from ansible.plugins.action import normal
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.restic_release import fetch_restic
 
 
-class ActionModule(normal.ActionModule):
+class ActionModule(PrivateAction, normal.ActionModule):
     """Runs the module a second time if it asks for restic, because only the module knows the host's architecture."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:

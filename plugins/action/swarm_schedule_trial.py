@@ -9,11 +9,10 @@ import dataclasses
 import posixpath
 import typing as t
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import has_data_repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
@@ -34,7 +33,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.unread_variables import project_directories
 
 
-class ActionModule(ActionBase):
+class ActionModule(PrivateAction):
     """Keeps the commands' output out of the result and the log, because Ansible's errors quote inventory files."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:

@@ -27,6 +27,16 @@ class ParsingModule(AnsibleModule):
                     self.params[spelling] = parse_option(name, argument, self.params[spelling])
 
     @property
+    def task_directory(self) -> str:
+        """The directory with the module's file. Empty if the module was pipelined, or the user wants to keep the file."""
+        return "" if self._keep_remote_files else str(self._tmpdir or "")
+
+    @property
+    def remote_tmp(self) -> str:
+        """Where Ansible makes the temporary directories of tasks, as it is configured."""
+        return str(self._remote_tmp or "~/.ansible/tmp")
+
+    @property
     def diff_mode(self) -> bool:
         """Whether the run has --diff."""
         return bool(self._diff)

@@ -25,6 +25,7 @@ from .host.daemon import Daemon
 from .host.data_root import state_directory
 from .host.requirements import search_path
 from .host.runner import Runner
+from .host.task_files import remove_own_file
 from .severity import severities_entry
 from .state.directory import StateDir
 from .wait import wait_for
@@ -133,6 +134,8 @@ def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: 
     if "client_cert" in arguments:
         rules["required_together"] = [["client_cert", "client_key"]]
     module = ParsingModule(argument_spec=arguments, supports_check_mode=True, **rules)
+    if module.task_directory:
+        remove_own_file(module.task_directory)  # it has the options, and a killed run would leave it
     host = Host(
         checked_arguments(module), module.run_command, check=module.check_mode, hide=register_secret, warn=module.warn
     )

@@ -13,6 +13,7 @@ description:
   - Tests the Docker SDK for Python, cryptography and PyNaCl, looks for the required programs, and installs what is missing.
   - The other modules of this collection find the virtual environment in C(/opt/quorate-swarm) automatically.
   - Also installs the library C(crc32c), which checks the raft log faster, if a package or wheel exists. Its absence is no error.
+  - Deletes the modules and archives of this collection that killed runs have left in Ansible's temporary directories.
   - Never installs, upgrades or restarts Docker Engine.
 extends_documentation_fragment:
   - quorate.swarm.attributes
@@ -83,6 +84,7 @@ environment: {description: Path of the virtual environment. Null if the host has
 environment_changed: {description: "Whether the environment was created, changed or removed.", returned: success, type: bool}
 machine: {description: The architecture of the host., returned: success, type: str, version_added: 1.2.0}
 restic: {description: Where a given restic was installed. Empty if none was., returned: success, type: str, version_added: 1.2.0}
+leftovers: {description: Files of this collection that killed runs had left in Ansible's temporary directories., returned: success, type: list, elements: str, version_added: 2.0.0}
 limitations: {description: Unsupported setups and missing recommended programs., returned: success, type: list, elements: str}
 """
 

@@ -156,13 +156,13 @@ def test_killed_module_leaves_a_running_engine(lab: Lab, module: RunModule) -> N
 
 
 def test_lost_connection_does_not_stop_the_module(lab: Lab, playbook: RunPlaybook) -> None:
-    """Without pipelining, as it is by default, a module has a terminal, and gets SIGHUP when it goes away."""
+    """Where pipelining does not work, a module has a terminal, and gets SIGHUP when it goes away."""
     host, directory = lab.hosts["m3"], "/srv/cut"
     before = engine_started(host)
     play = {
         "hosts": "m3",
         "gather_facts": False,
-        "vars": {"ansible_pipelining": False},
+        "vars": {"ansible_ssh_extra_args": "-tt"},
         "tasks": [{"quorate.swarm.swarm_backup": {"directory": directory}}],
     }
     with meanwhile(lambda: playbook(lab, [play], check_rc=False)) as result:

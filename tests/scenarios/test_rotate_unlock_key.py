@@ -209,7 +209,7 @@ def test_no_key_is_shown_or_left_anywhere(lab: Lab, playbook: RunPlaybook, escro
         {
             "hosts": "swarm_managers",
             "gather_facts": True,
-            "vars": {"ansible_pipelining": False},
+            "vars": {"ansible_ssh_extra_args": "-tt"},  # modules then arrive as files
             "roles": ["quorate.swarm.unlock", "quorate.swarm.rotate_unlock_key"],
             "post_tasks": [
                 {

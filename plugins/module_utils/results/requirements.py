@@ -20,6 +20,7 @@ class RequirementsResult:
     limitations: list[str] = dataclasses.field(default_factory=list)
     machine: str = ""  #: as uname -m prints it
     restic: str = ""  #: where a given binary was installed
+    leftovers: list[str] = dataclasses.field(default_factory=list)  #: the files of killed runs that were deleted
 
 
 @dataclasses.dataclass(frozen=True)

@@ -12,7 +12,6 @@ import re
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
-from ansible.plugins.action import ActionBase
 from ansible.utils.vars import merge_hash
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
@@ -20,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_sources import with_archive_sources
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import CHANGING_OPTIONS, EscrowedCall
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
@@ -40,7 +40,7 @@ _SPARE = 60
 _AS_DELEGATE = "__swarm_as_delegate"
 
 
-class ModuleAction(ActionBase):
+class ModuleAction(PrivateAction):
     """Runs the task's module."""
 
     _supports_async = True

@@ -165,6 +165,8 @@ def _changes(result: RequirementsResult, check: bool) -> str:
         changes.append(f"{install} the Python libraries into {result.environment}")
     elif result.environment_changed:
         changes.append(f"{remove} the virtual environment")
+    if result.leftovers:
+        changes.append(f"{remove} what killed runs have left: {abridged(result.leftovers)}")
     return "; ".join(changes)
 
 

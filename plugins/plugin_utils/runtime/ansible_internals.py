@@ -4,7 +4,7 @@
 """Every use of ansible-core's private API on the controller. Check this file when a new ansible-core appears.
 
 Underscore members that Ansible offers to its plugins, such as _task and _execute_module, are not private in this sense.
-Modules cannot import controller code, so their two uses are in module_utils/ansible_internals.py.
+Modules cannot import controller code, so their uses are in module_utils/ansible_internals.py.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ swarm_key_export_path: /root/swarm-escrow.vault
 
 # Added to the variables of the inventory, unless it has them. Those of groups and hosts take precedence.
 swarm_inventory_defaults:
-  ansible_pipelining: true # keeps credentials out of the nodes' temporary files; see README.md
+  ansible_pipelining: true # fewer SSH commands; set it to false if sudo has requiretty
   swarm_escrow_program: escrow.py
   health_backup_hours: 26
   rotate_unlock_key_policy: older_than

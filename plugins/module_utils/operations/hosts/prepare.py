@@ -25,6 +25,7 @@ from ...host.requirements import (
     program_problems,
     restic_problem,
 )
+from ...host.task_files import abandoned_files, task_directories
 from ...host.unsupported import limitations
 from ...module import Host
 from ...results.requirements import RequirementsResult
@@ -61,6 +62,7 @@ class Preparation:
             machine=os.uname().machine,
         )
         self._host.report(self._result)
+        self._remove_leftovers()
         if "restic" in programs and self._host.params["restic_file"]:
             self._install_restic(self._host.params["restic_file"])
             del programs["restic"]
@@ -89,6 +91,15 @@ class Preparation:
         except SwarmError as error:
             self._host.warn(f"The optional library crc32c was not installed, so runs may be slower: {error.cause}")
         return self._result
+
+    def _remove_leftovers(self) -> None:
+        """Delete the files of killed runs, which have passwords and keys."""
+        for path in abandoned_files(task_directories(self._host.module.remote_tmp)):
+            if not self._host.check:
+                path.unlink(missing_ok=True)
+            self._result.leftovers.append(str(path))
+            self._result.changed = True
+            self._host.report(self._result)
 
     def _install_restic(self, source: str) -> None:
         """Install a restic binary.

@@ -68,6 +68,7 @@ def machine(monkeypatch):
     monkeypatch.setattr(prepare, "program_problems", lambda names: dict.fromkeys(names, "is not installed"))
     monkeypatch.setattr(prepare.os, "geteuid", lambda: 0)
     monkeypatch.setattr(daemon, "has_systemd", lambda: False)
+    monkeypatch.setattr(prepare, "task_directories", lambda remote_tmp: [])
     return machine
 
 
@@ -203,3 +204,16 @@ def test_an_rsync_that_cannot_move_data_is_named(machine, run_module, monkeypatc
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
     result = run_module(main, recommended_programs="rsync")
     assert "move_data will not work here: rsync was built without ACLs" in str(result["limitations"])
+
+
+def test_what_a_killed_run_has_left_is_deleted(machine, run_module, monkeypatch, tmp_path):
+    leftover = tmp_path / "ansible-tmp-1.5-2-3/AnsiballZ_swarm_unlock.py"
+    leftover.parent.mkdir()
+    leftover.write_text("module_fqn='ansible_collections.quorate.swarm.plugins.modules.swarm_unlock'")
+    os.utime(leftover, (0, 0))
+    monkeypatch.setattr(prepare, "task_directories", lambda remote_tmp: [leftover.parent])
+    assert run_module(main, check=True)["leftovers"] == [str(leftover)]
+    assert leftover.exists()
+    assert run_module(main)["changed"]
+    assert not leftover.exists()
+    assert not run_module(main)["leftovers"]

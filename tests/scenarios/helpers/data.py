@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import json
 import os
@@ -25,6 +26,8 @@ from .s3 import Bucket
 
 #: The runner fails a test in which this shows (helpers.watch.SECRET).
 PASSWORD = "kept-from-everybody-repository"
+#: A glob pattern for the directories of the hosts' stores.
+HOST_STORES = "volumes-*"
 
 
 @dataclass(frozen=True)
@@ -41,6 +44,8 @@ class Repository:
     #: A directory of this machine, or the address of a backend.
     location: str
     environment: Mapping[str, str] = field(default_factory=dict, repr=False)
+    #: It is helpers.watch.BACKUP_PASSWORD if the setting is a plain path.
+    password: str = field(default=PASSWORD, repr=False)
 
     @classmethod
     def in_bucket(cls, bucket: Bucket) -> Repository:
@@ -49,21 +54,41 @@ class Repository:
     def variables(self, **keys: Any) -> dict[str, Any]:
         """The variables of a run that uses it, with further keys such as keep_last."""
         place = "directory" if self.location.startswith("/") else "repository"
-        value = {place: self.location, "password": PASSWORD, "environment": dict(self.environment), "initialize": True}
-        return {"swarm_data_repository": {**value, **keys}}
+        value = {place: self.location, "password": self.password, "environment": dict(self.environment)}
+        return {"swarm_data_repository": {**value, "initialize": True, **keys}}
 
     def restic(
         self, part: str, *args: str, password: str | None = None, check: bool = True
     ) -> subprocess.CompletedProcess[str]:
-        """Run restic on `points` or `volumes`, by default with the password of that part."""
+        """Run restic on `points` or on a store, by default with the password of that part."""
         if password is None:
-            password = PASSWORD if part == "points" else _volumes_password()
+            password = password_of(part, self.password)
         own = {"RESTIC_REPOSITORY": f"{self.location}/{part}", "RESTIC_PASSWORD": password}
         environment = {"PATH": os.environ["PATH"], **self.environment, **own}
         return execute(["restic", "--no-cache", "--no-lock", *args], env=environment, check=check, timeout=300)
 
     def snapshots(self, part: str) -> list[dict[str, Any]]:
         return list(json.loads(self.restic(part, "snapshots", "--json").stdout))
+
+    def host_stores(self) -> list[str]:
+        """The names of the hosts' stores, as `points` records them."""
+        records = (snapshot for snapshot in self.snapshots("points") if "quorate-swarm-stores-1" in snapshot["tags"])
+        tags = {tag for record in records for tag in record["tags"]}
+        return sorted(tag.removeprefix("store=") for tag in tags if tag.startswith("store="))
+
+    def store_of(self, host: str) -> str:
+        """The only store of the host with this inventory name."""
+        digest = hashlib.sha256(host.encode()).hexdigest()[:8]
+        (store,) = [store for store in self.host_stores() if f"-{digest}" in store]
+        return store
+
+    def parts(self) -> list[str]:
+        """The names of all its restic repositories."""
+        return ["points", "volumes", *self.host_stores()]
+
+    def data_snapshots(self) -> list[dict[str, Any]]:
+        """The snapshots of `volumes` and of the hosts' stores."""
+        return [snapshot for store in ("volumes", *self.host_stores()) for snapshot in self.snapshots(store)]
 
     def points(self) -> list[Point]:
         """The recovery points, oldest first."""
@@ -77,13 +102,17 @@ class Repository:
     def extract(self, point: Point, source: str, target: Path) -> Path:
         """Restore the files of one volume of a point below *target*, and return their directory."""
         (copy,) = [each for each in self.manifest(point)["copies"] if each["source"] == source]
-        self.restic("volumes", "restore", f"--target={target}", copy["snapshot"])
+        self.restic(copy.get("store", "volumes"), "restore", f"--target={target}", copy["snapshot"])
         return target / str(copy["entry"])
 
 
-def _volumes_password() -> str:
-    salt = b"quorate.swarm volumes"
-    return hashlib.scrypt(PASSWORD.encode(), salt=salt, n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
+@functools.cache
+def password_of(part: str, password: str = PASSWORD) -> str:
+    """The password of `points` or of a store, given that of the user."""
+    if part == "points":
+        return password
+    salt = f"quorate.swarm {part}".encode()
+    return hashlib.scrypt(password.encode(), salt=salt, n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
 
 
 def point_of(snapshot: Mapping[str, Any]) -> str:

@@ -50,8 +50,8 @@ def test_an_expelled_node_and_revoked_tokens_stay_out(lab_factory, playbook, tmp
         create_service(m1, "db", "--constraint", "node.labels.db==yes", "--mount", "src=rows,dst=/data")
         m1.docker("node", "update", "--label-add", "db=yes", "w1")
         revoked, kept_id = tokens(m1), node_id(w1)
-        engine_off(w2)
         options = lose_manager(lab, playbook, tmp_path)
+        engine_off(w2)  # only now, or the old managers would move its task
         m1 = lab.hosts["m1"]
         groups = {"swarm_managers": ["m1"], "swarm_workers": ["w1"]}
 

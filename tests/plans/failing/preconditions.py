@@ -20,7 +20,7 @@ from failing.run import CallRecord
 #: The steps that stop, delete, overwrite or force something, or start tasks on data.
 IRREVERSIBLE = (
     *("package latest", "swarm_maintenance begun", "swarm_engine restarted", "swarm_engine stopped"),
-    *("swarm_ca", "swarm_escrow", "swarm_unlock_key rotate"),
+    *("swarm_ca", "swarm_escrow", "swarm_unlock_key replace", "swarm_unlock_key rotate"),
     *("swarm_data_handover started", "swarm_data_handover stopped"),
     *("swarm_data_move placed", "swarm_data_move vacated"),
     *("swarm_data_restore", "swarm_data_restore cleaned", "swarm_data_restore discarded"),
@@ -63,6 +63,9 @@ INDEPENDENT = (
         for call in ("swarm_unlock_key rotate", "escrow_write")
         for step in ("swarm_escrow", "swarm_ca")
     ),
+    # A later call has also seen the new raft key of every manager.
+    *(("renew_trust", "swarm_unlock_key replace", step) for step in ("swarm_unlock_key *", "swarm_escrow", "swarm_ca")),
+    ("renew_trust", "escrow_write", "swarm_unlock_key rotate"),
     # A later inspection has seen the host outside the swarm, which unsafe_state() requires.
     ("remove_node", "swarm_member absent", "swarm_node absent"),
     # The services are stopped already.

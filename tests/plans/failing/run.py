@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 STATEMENTS = ("assert", "debug", "fail", "set_fact", "set_stats")
 ON_CONTROLLER = ("swarm_plan", "swarm_escrow", "swarm_recovery_point", "swarm_recovery_point_info", "escrow_write")
 #: The options that say what a module does, by their values and by being true.
-SELECTORS = ("operation", "phase", "step", "state", "role", "availability", "level")
+SELECTORS = ("operation", "phase", "step", "state", "role", "availability", "level", "raft_key")
 SWITCHES = ("rejoin", "rotate", "step_down", "after_outage")
 
 

@@ -23,7 +23,6 @@ from quorate_lab.process import execute
 
 VOLUME = "files"
 KEEP_LAST = 2
-PARTS = ("points", "volumes")
 #: Bytes of the repository's disk. With less than 1 GiB free, every backup that removes a point also prunes.
 _DISK = 600 << 20
 _FILE = 2 << 20
@@ -98,13 +97,13 @@ class DataSite:
 
     def damage(self) -> Iterator[str]:
         """Name what restic finds when it reads everything."""
-        for part in PARTS:
+        for part in self.repository.parts():
             checked = self.repository.restic(part, "check", "--read-data", check=False)
             if checked.returncode:
                 yield f"restic check fails on {part}: {checked.stderr[-1000:]}"
 
     def locked_parts(self) -> list[str]:
-        return [part for part in PARTS if any(self.path.glob(f"{part}/locks/*"))]
+        return sorted({lock.parents[1].name for lock in self.path.glob("*/locks/*")})
 
     @contextmanager
     def duplicate(self) -> Iterator[Repository]:

@@ -13,7 +13,7 @@ import sys
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
-from helpers.data import programs_of, wrapped
+from helpers.data import HOST_STORES, programs_of, wrapped
 
 from quorate_lab import Host
 
@@ -35,8 +35,8 @@ class ResticHalt:
     def __init__(self, name: str, host: Host, repository: Path, directory: Path) -> None:
         self._name = name
         self._host = host
-        self._packs = repository / "volumes/data"
-        self._old_packs = set(self._packs.glob("*/*"))
+        self._repository = repository
+        self._old_packs = self._packs()
         self._wrapper = ExitStack()
         if name == UPLOAD:
             self.environment = {}
@@ -53,12 +53,15 @@ class ResticHalt:
         self._pid_file.unlink(missing_ok=True)
         self._wrapper.enter_context(wrapped(programs, "restic", script))
 
+    def _packs(self) -> set[Path]:
+        return set(self._repository.glob(f"{HOST_STORES}/data/*/*"))
+
     def pid(self) -> int:
         """Return the uploading module as its host counts, or the stopped restic. It is 0 until the point is reached."""
         with suppress(OSError, ValueError):
             pid = int(self._pid_file.read_text())
             if self._name == UPLOAD:
-                new_packs = set(self._packs.glob("*/*")) - self._old_packs
+                new_packs = self._packs() - self._old_packs
                 return pid if any(pack.stat().st_size >= _ARRIVED for pack in new_packs) else 0
             if "(restic) T " in Path(f"/proc/{pid}/stat").read_text():
                 return pid

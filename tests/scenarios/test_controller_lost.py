@@ -17,6 +17,7 @@ from helpers.new_user import run_as_new_user
 from helpers.restore import identity, managers, with_new_tokens
 from helpers.s3 import s3_server
 from helpers.sheet import follow, new_controller
+from helpers.watch import BACKUP_PASSWORD
 
 
 def test_the_sheet_restores_an_autolocked_swarm_and_postgresql_from_the_second_copy(lab_factory, tmp_path):
@@ -30,6 +31,7 @@ def test_the_sheet_restores_an_autolocked_swarm_and_postgresql_from_the_second_c
         cluster_id, env = ask(m1, "GET", "/swarm")["ID"], new_controller(lab, old)
         copy = {"repository": bucket.repository(), "password": PASSWORD, "environment": bucket.environment}
         variables = {
+            "swarm_backup_password": BACKUP_PASSWORD,
             "swarm_data_repository": "~/swarm-data",
             "swarm_data_copies": [{"name": "offsite", "initialize": True, **copy}],
             "swarm_secrets_kept_in": "the safe",
@@ -40,7 +42,7 @@ def test_the_sheet_restores_an_autolocked_swarm_and_postgresql_from_the_second_c
             commits = writer.wait_for_commits(50)
             report = run_as_new_user("ansible-playbook -i inventory quorate.swarm.backup_data -e @site.json", old, env)
         assert re.search(r"needs the unlock key [0-9a-f]{8}, which is not in the backup", report)
-        assert f"generated password in {old}/swarm-data/password" in report
+        assert f"A restore from {old}/swarm-data needs swarm_backup_password" in report
 
         shutil.rmtree(old)
         replace_all_hosts(lab, list(lab.hosts))

@@ -217,9 +217,10 @@ def test_retention_frees_the_data_of_removed_points(lab: Lab, playbook: RunPlayb
     new = site.good_point(**no_images)
     large.unlink()
     assert new.id > old.id
-    assert set(map(point_of, site.repository.snapshots("volumes"))) == {new.id}
+    assert set(map(point_of, site.repository.data_snapshots())) == {new.id}
     assert stored_bytes() < size + 3 * MIB
-    site.repository.restic("volumes", "check", "--read-data")
+    for part in site.repository.parts():
+        site.repository.restic(part, "check", "--read-data")
 
 
 ODD_FILES = """

@@ -116,7 +116,7 @@ def test_data_is_restored_from_the_copy_which_the_node_cannot_change(site):
     point = typed(swarm_data_use_copy="offsite", swarm_recovery_point=site.copy.points()[0].id)
     site.run("restore_data", *point, *typed(restore_data="service/notes", restore_data_confirmed="true"))
     assert site.node.run(f"cat {NOTE}").stdout == "first\n"
-    assert answers(site) == {"200 501 501"}
+    assert answers(site) == {"200 403 403"}
     assert before and files_in(site.bucket.directory) == before
 
     given = site.node.run("cat /root/given").stdout
@@ -128,8 +128,9 @@ def test_data_is_restored_from_the_copy_which_the_node_cannot_change(site):
 def test_reading_the_whole_copy_finds_damage_that_the_latest_point_does_not_show(site):
     oldest = site.copy.manifest(site.copy.points()[0])["copies"][0]["snapshot"]
     blob = hashlib.sha256(b"first\n").hexdigest()
-    found = site.copy.restic("volumes", "find", f"--snapshot={oldest}", "--blob", "--show-pack-id", blob).stdout
-    (pack,) = site.bucket.directory.glob(f"swarm/volumes/data/*/{re.search('pack ([0-9a-f]{64})', found)[1]}")
+    store = site.copy.store_of("m1")
+    found = site.copy.restic(store, "find", f"--snapshot={oldest}", "--blob", "--show-pack-id", blob).stdout
+    (pack,) = site.bucket.directory.glob(f"swarm/{store}/data/*/{re.search('pack ([0-9a-f]{64})', found)[1]}")
     content = bytearray(pack.read_bytes())
     content[20] ^= 1
     pack.write_bytes(content)

@@ -86,8 +86,11 @@ def test_five_hosts_are_lost(lab_factory: LabFactory, playbook: RunPlaybook, tmp
         assert (point.is_complete, methods) == (True, {"pinned-data": "dump", "unpinned-data": "pause"})
         given = (w1.disk / "root/given").read_text()
         assert PASSWORD not in given
-        assert "manifest.json" not in repository.restic("volumes", "ls", "latest", password=given).stdout
-        assert "wrong password" in repository.restic("points", "snapshots", password=given, check=False).stderr
+        assert (
+            "manifest.json" not in repository.restic(repository.store_of("w1"), "ls", "latest", password=given).stdout
+        )
+        for part in ("points", "volumes", repository.store_of("w2")):
+            assert "wrong password" in repository.restic(part, "snapshots", password=given, check=False).stderr
 
         replace_all_hosts(lab, list(lab.hosts))
         assert not any("lab-" in host.docker("image", "ls") for host in lab.hosts.values())

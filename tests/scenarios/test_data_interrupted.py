@@ -124,7 +124,7 @@ class Site:
         self.back_up()
         assert self.complete()[:-1] == before
         assert volumes(self.host) == ["db-data"]
-        for part in ("points", "volumes"):
+        for part in self.repository.parts():
             self.repository.restic(part, "check", "--read-data")
         self.assert_restorable(self.complete()[-1], directory / "next")
 

@@ -83,7 +83,8 @@ def test_a_full_disk_is_named_keeps_the_old_point_readable_and_has_a_way_out(sit
     finally:
         host.heal()
     assert shutil.disk_usage(disk).free > 0
-    assert [path for path in (site.repository / "volumes/data").rglob("*") if path.is_file()] == []
+    assert len(list(site.repository.glob("volumes*/data"))) == 2
+    assert list(site.repository.glob("volumes*/data/*/*")) == []
 
     (disk / "filler").unlink()
     site.back_up()

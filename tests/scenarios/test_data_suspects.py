@@ -12,7 +12,7 @@ from pathlib import Path
 
 from helpers import databases
 from helpers.backup import create_service
-from helpers.data import Repository, failure_of, typed
+from helpers.data import HOST_STORES, Repository, failure_of, typed
 
 from quorate_lab.process import wait_until
 
@@ -103,7 +103,7 @@ def test_lost_packs_are_repaired_by_the_printed_commands(lab_factory, playbook, 
         playbook(lab, "backup_data", site)
 
         def lose_pack(repository: Path) -> None:
-            max(repository.glob("volumes/data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
+            max(repository.glob(f"{HOST_STORES}/data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
 
         def repair(run) -> None:
             subprocess.run(

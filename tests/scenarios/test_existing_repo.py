@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import shutil
+import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -16,8 +17,11 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import archives, ask, changes, manifest_of
+from helpers.manual import code_blocks
+from helpers.new_user import run_as_new_user
 from helpers.restore import engine_off, engine_on, identity, managers, with_new_tokens
 from helpers.runner import STATS, AnsibleRun, RunPlaybook, collections_path
+from helpers.watch import BACKUP_PASSWORD
 
 from quorate_lab import Host, Lab
 from quorate_lab.inventory import SSH_OPTIONS
@@ -88,11 +92,20 @@ def lab(lab_factory: LabFactory) -> Lab:
 
 @pytest.fixture(scope="module")
 def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The example as it stands, with the collection where ansible-galaxy would have put it."""
+    """The example as it stands, with the collection where ansible-galaxy would have put it, and the README's password."""
     path = tmp_path_factory.mktemp("somewhere") / "infra-repo"
     shutil.copytree(EXAMPLE, path)
     (path / "collections" / "ansible_collections").symlink_to(Path(collections_path()) / "ansible_collections")
+    (path.parent / ".vault-password").write_text("of the vault")
+    commands = code_blocks((path / "README.md").read_text(), "console")[0].partition("ansible-galaxy")[0]
+    env = {"HOME": str(path.parent), "PATH": f"{Path(sys.executable).parent}:/usr/bin:/bin", "LC_ALL": "C.UTF-8"}
+    run_as_new_user(commands, path, env, typed=BACKUP_PASSWORD)
     return path
+
+
+def user_environment(project: Path) -> dict[str, str]:
+    home = project.parent
+    return {**STATS, "HOME": str(home), "ANSIBLE_VAULT_PASSWORD_FILE": str(home / ".vault-password")}
 
 
 @pytest.fixture(scope="module")
@@ -139,7 +152,7 @@ def test_state_directories_of_engines_that_are_up(lab: Lab, playbook: RunPlayboo
 @pytest.fixture(scope="module")
 def nightly(lab: Lab, project: Path, places: Path, playbook: RunPlaybook) -> AnsibleRun:
     """The run of the playbook of the example."""
-    env = {**STATS, "HOME": str(project.parent)}
+    env = user_environment(project)
     playbook(lab, "prepare", project=project, inventory=places, env=env)
     return playbook(lab, "playbooks/nightly.yml", project=project, inventory=places, env=env)
 
@@ -172,7 +185,7 @@ def test_nightly_playbook_as_it_stands(lab: Lab, nightly: AnsibleRun) -> None:
 
 @pytest.mark.usefixtures("nightly")
 def test_weekly_playbook_as_it_stands(lab: Lab, project: Path, places: Path, playbook: RunPlaybook) -> None:
-    env = {**STATS, "HOME": str(project.parent)}
+    env = user_environment(project)
     run = playbook(lab, "playbooks/weekly.yml", project=project, inventory=places, env=env)
     verified = run.stats["quorate_verify_backup"]["data"]
     assert [(each["source"], each["result"]) for each in verified] == [("notes", "restored")]

@@ -20,7 +20,7 @@ def test_each_of_five_points_has_every_commit_before_it(lab_factory, playbook, t
                 commits.append({"postgresql": first.wait_for_commits(20), "mysql": second.wait_for_commits(20)})
                 run = playbook(lab, "backup_data", repository.variables())
                 assert "All files of" not in run.stdout
-        parents = {each["id"]: each.get("parent") for each in repository.snapshots("volumes")}
+        parents = {each["id"]: each.get("parent") for each in repository.data_snapshots()}
         for point, acknowledged in zip(repository.points(), commits, strict=True):
             assert all(parents[copy["snapshot"]] for copy in repository.manifest(point)["copies"])
             for kind, number in acknowledged.items():

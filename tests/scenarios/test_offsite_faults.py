@@ -25,7 +25,7 @@ from unittest import mock
 import pytest
 from helpers.faulty_s3 import AFFIRMED, faulty_proxy
 from helpers.s3 import newest_rclone, s3_server_at
-from helpers.stored_nights import KEPT, MAIN, SECONDARY, Site, content_of, id_of
+from helpers.stored_nights import BORROWER, KEPT, MAIN, OWNER, SECONDARY, STORE, Site, content_of, id_of
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage
 from ansible_collections.quorate.swarm.plugins.module_utils.data.failures import is_interruption
@@ -45,9 +45,9 @@ FAULTS = {"403": ["403"], "truncated": ["truncated"], "empty": ["empty"], "outag
 TARGETS = {
     "config": r"^(GET|HEAD) .*/config$",
     "snapshots": r"^(GET|HEAD) .*/snapshots/(NEWEST)$",
-    "packs": r"^(GET|HEAD) [^?]*/volumes/data/",
+    "packs": r"^(GET|HEAD) [^?]*/volumes[^/]*/data/",
     "manifests": r"^(GET|HEAD) [^?]*/points/data/",
-    "listings": r"^GET .*prefix=.*/volumes/(data|index)/",
+    "listings": r"^GET .*prefix=.*/volumes[^/]*/(data|index)/",
     "removals": r"^DELETE ",
     "uploads": r"^PUT .*/(snapshots|index)/",
 }
@@ -93,18 +93,18 @@ def attempt(step, *arguments, **options):
         return None
 
 
-def read_during_fault(site, name, newest, node_path):
+def read_during_fault(site, name, newest, node_path, host):
     """Restore and verify."""
     repository = site.repository(name)
     chosen = attempt(site.choose, name)
     assert chosen is None or (chosen.id, chosen.copies[0].snapshot) == (newest.id, newest.copies[0].snapshot)
     try:
-        assert site.download(name, newest, node_path) == content_of(2)
+        assert site.download(name, newest, node_path, host) == content_of(2)
     except SwarmError as error:
         assert is_interruption(error) and not shows_damage(error), error
         options = {"snapshots": [{"snapshot": newest.copies[0].snapshot}], "trials": [{"snapshots": [0]}]}
         result = {"trials": [{"result": "untested", "problem": str(error)}]}
-        assert with_proven_losses(repository, options, result) == result
+        assert with_proven_losses(repository, options, result, [STORE]) == result
 
 
 def inspect_during_fault(site):
@@ -119,15 +119,15 @@ def survive(site, proxy, requests, faults, patience, node_paths):
     newest = {name: site.choose(name) for name in REPOSITORIES}
     shutil.rmtree(site.directory)  # the caches would hide the faults
     hurried = dataclasses.replace(site, timeout=patience)
-    readers = [(MAIN, ""), *((SECONDARY, path) for path in node_paths)]
+    readers = [(MAIN, "", OWNER), *((SECONDARY, path, host) for path in node_paths for host in (OWNER, BORROWER))]
     others = [
         dataclasses.replace(hurried, directory=site.directory / str(number)) for number in range(len(readers) + 1)
     ]
     with proxy.failing(requests, *faults):
         with concurrent.futures.ThreadPoolExecutor(len(others)) as pool:
             pending = [pool.submit(inspect_during_fault, others[-1])]
-            for reader, (name, path) in zip(others, readers, strict=False):
-                pending.append(pool.submit(read_during_fault, reader, name, newest[name], path))
+            for reader, (name, path, host) in zip(others, readers, strict=False):
+                pending.append(pool.submit(read_during_fault, reader, name, newest[name], path, host))
         for reading in pending:
             reading.result()
         stored = attempt(hurried.back_up, 3)
@@ -143,19 +143,18 @@ def survive(site, proxy, requests, faults, patience, node_paths):
     assert (healthy.point.failures, healthy.damage, healthy.retention_problem) == ([], "", "")
     assert site.copy(4).problems == []
     kept = ([1, 2, 3, 4] if has_third else [1, 2, 4])[-KEPT:]
-    for reader, (name, path) in zip(
-        others, readers[:2], strict=False
-    ):  # with the caches that they have filled during the fault
+    # They have the caches that they have filled during the fault.
+    for reader, (name, path, host) in zip(others, readers[:3], strict=False):
         patient = dataclasses.replace(reader, timeout=site.timeout)
         overview = read_overview(patient.repository(name), inspect=9)
         assert (overview.problems, overview.damage) == ([], "")
         states = {point.id: (point.state, point.suspect) for point in overview.points}
         assert [states.get(id_of(night)) for night in kept] == [("complete", [])] * KEPT, states
         for night in kept:
-            assert patient.download(name, patient.choose(name, id_of(night)), path) == content_of(night)
+            assert patient.download(name, patient.choose(name, id_of(night)), path, host) == content_of(night)
 
 
-def passes(name, bucket, directory, newest, programs, paths):
+def passes(name, bucket, directory, newest, programs, paths, is_direct):
     """Run the case FAULT-TARGET on the repositories below that name, and print its result."""
     fault, target = name.split("-")
     requests = TARGETS[target].replace("NEWEST", newest)
@@ -164,6 +163,7 @@ def passes(name, bucket, directory, newest, programs, paths):
     configs = {file: file.read_bytes() for file in (bucket.directory / name).glob("*/*/config")}
     try:
         with behind_proxy(bucket, name, directory, paths[programs]) as (proxy, site):
+            site = dataclasses.replace(site, is_direct=is_direct)
             survive(site, proxy, requests, FAULTS[fault], PATIENCE[programs], node_paths)
         assert configs and all(file.read_bytes() == content for file, content in configs.items())
     except Exception:
@@ -175,7 +175,8 @@ def passes(name, bucket, directory, newest, programs, paths):
 
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("programs", PATIENCE)
-def test_nothing_is_lost_or_marked_bad(programs, paths, two_nights, tmp_path, monkeypatch):
+@pytest.mark.parametrize("is_direct", [False, True], ids=["relayed", "direct"])
+def test_nothing_is_lost_or_marked_bad(programs, is_direct, paths, two_nights, tmp_path, monkeypatch):
     """The cases run side by side, because most of their time is restic's pauses. $QUORATE_S3_CASES selects some."""
     monkeypatch.setattr(hashlib, "scrypt", functools.cache(hashlib.scrypt))
     stored, newest = two_nights
@@ -184,7 +185,13 @@ def test_nothing_is_lost_or_marked_bad(programs, paths, two_nights, tmp_path, mo
         for name in names:
             shutil.copytree(stored, bucket.directory / name)
         run = functools.partial(
-            passes, bucket=bucket, directory=tmp_path, newest=newest, programs=programs, paths=paths
+            passes,
+            bucket=bucket,
+            directory=tmp_path,
+            newest=newest,
+            programs=programs,
+            paths=paths,
+            is_direct=is_direct,
         )
         # Threads would wait for each other: before Python 3.12, a cached_property has one lock for all objects.
         with multiprocessing.get_context("fork").Pool(len(names)) as pool:
@@ -197,9 +204,10 @@ def test_the_relay_reads_a_server_that_takes_a_prefix_for_an_object(programs, pa
     with s3_server_at("127.0.0.1", state.home()) as bucket, contextlib.ExitStack() as stack:
         shutil.copytree(two_nights[0], bucket.directory / "swarm")
         proxy, site = stack.enter_context(behind_proxy(bucket, "swarm", tmp_path, paths[programs]))
-        with proxy.failing(r"^HEAD .*/volumes$", AFFIRMED):
+        with proxy.failing(r"^HEAD .*/(secondary|points|volumes[^/]*)$", AFFIRMED):
             require_readable(site.repository(SECONDARY))
-            assert site.download(SECONDARY, site.choose(SECONDARY)) == content_of(2)
+            for host in (OWNER, BORROWER):
+                assert site.download(SECONDARY, site.choose(SECONDARY), host=host) == content_of(2)
 
 
 @pytest.mark.parametrize("programs", PATIENCE)
@@ -227,10 +235,10 @@ def test_a_normal_night_on_s3_walks_no_old_trees_and_finds_a_lost_pack(
         site = Site(bucket.repository(), tmp_path, {**bucket.environment, "PATH": paths[programs]})
         for night in (3, 4):
             assert site.back_up(night).point.is_complete and not site.copy(night).problems
-            assert walks.call_count == len(REPOSITORIES)
+            assert walks.call_count == 2 * len(REPOSITORIES)  # `volumes` and the host's store, in the first night
 
         def lose_pack(name):
-            pack = max(stored.glob(f"{name}/volumes/data/*/*"), key=os.path.getsize)
+            pack = max(stored.glob(f"{name}/{STORE}/data/*/*"), key=os.path.getsize)
             remote = remote_of(site.repository(name), str(pack.relative_to(stored / name)))
             subprocess.run(["rclone", "deletefile", remote.path], env=remote.environment, check=True)
 

@@ -18,7 +18,7 @@ from quorate_lab import conda
 from quorate_lab.process import wait_until
 
 NOTE = "/var/lib/docker/volumes/notes/_data/note"
-PACKS = r"^GET [^?]*/volumes/data/"
+PACKS = r"^GET [^?]*/volumes-[^/]*/data/"
 
 
 @pytest.mark.timeout(2400)
@@ -52,7 +52,7 @@ def test_an_outage_costs_no_point_and_marks_none(controller, lab_factory, playbo
         configs = {file: file.read_bytes() for file in bucket.directory.glob("swarm/*/config")}
         with proxy.failing(r"^(GET|HEAD) [^?]*/swarm/", "403"):
             assert "the copy offsite FAILED" in failure_of(back_up("second", is_failing=True))
-        assert len(configs) == 2 and all(file.read_bytes() == content for file, content in configs.items())
+        assert len(configs) == 3 and all(file.read_bytes() == content for file, content in configs.items())
         back_up("third")
 
         offsite = typed(swarm_data_use_copy="offsite")

@@ -17,6 +17,7 @@ from helpers.databases import Writer
 from helpers.new_user import run_as_new_user
 from helpers.ordinary_stacks import OrdinaryStacks
 from helpers.sheet import follow, new_controller
+from helpers.watch import BACKUP_PASSWORD
 
 from quorate_lab.conda import NoMicromamba
 from quorate_lab.process import wait_until
@@ -96,7 +97,7 @@ def site(lab_factory, tmp_path_factory):
         data_settings = re.findall(r"(?ms)^```ini\n(.*?)^```", README.read_text())[-1]
         manager, *workers = HOSTS
         lines = ["[swarm_managers]", manager, "[swarm_workers]", *workers, "[all:vars]"]
-        (home / "inventory").write_text("\n".join([*lines, data_settings]))
+        (home / "inventory").write_text("\n".join([*lines, data_settings, f"swarm_backup_password={BACKUP_PASSWORD}"]))
         yield Site(OrdinaryStacks(lab), home, env)
 
 
@@ -192,7 +193,12 @@ def test_the_sheet_brings_back_the_last_backup_of_every_service(site, tmp_path):
 
     replace_all_hosts(lab, list(lab.hosts))
     (sheet,) = site.home.glob("swarm-data/RECOVERY-*.txt")
-    outputs = follow(sheet.read_text(), tmp_path / "new", new_controller(lab, tmp_path / "new", HOSTS), {})
+    outputs = follow(
+        sheet.read_text(),
+        tmp_path / "new",
+        new_controller(lab, tmp_path / "new", HOSTS),
+        {"backup_password": BACKUP_PASSWORD},
+    )
 
     assert site.points[-1] in outputs[-1]
     assert stacks.database.container().assert_sound(site.commits).identity == origin

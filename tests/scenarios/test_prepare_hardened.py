@@ -43,8 +43,10 @@ def test_it_approves_no_repository_that_the_backup_could_not_use(lab_factory, pl
     unshared = Repository(f"local:{tmp_path}/share")
     setting = unshared.variables()["swarm_data_repository"]
     assert "initialize" in refusal({**setting, "initialize": False})
-    unshared.restic("volumes", "init")
-    assert "the controller finds a repository there, but this node does not" in refusal(setting)
+    lab.host("m1").run("docker run --rm -v notes:/data busybox touch /data/a")
+    playbook(lab, "backup_data", unshared.variables())
+    direct = {**setting, "node_repository": unshared.location}
+    assert "the controller finds the store of this node there, but the node does not" in refusal(direct)
     (tmp_path / "file").touch()
     assert "can write" in refusal(str(tmp_path / "file/data"))
 

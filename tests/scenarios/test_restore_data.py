@@ -82,7 +82,7 @@ def test_nothing_changes_without_confirmation_or_when_a_check_fails(site, first,
     assert "wrong password" in refused("restore_data=stack/shop", CONFIRMED, wrong)
 
     damaged = shutil.copytree(site.repository, tmp_path / "damaged")
-    for snapshot in (damaged / "volumes/snapshots").iterdir():
+    for snapshot in list(damaged.glob("volumes*/snapshots/*")):
         snapshot.unlink()
     assert "the repository lacks volume shop_db" in refused(
         "restore_data=shop_db", CONFIRMED, f"swarm_data_repository={damaged}"

@@ -9,6 +9,7 @@ import pytest
 from helpers.manual import DOCS, code_blocks, runbook_steps
 from helpers.new_user import environment, run_as_new_user
 from helpers.runner import collections_path
+from helpers.watch import BACKUP_PASSWORD
 
 from quorate_lab.process import wait_until
 
@@ -20,7 +21,7 @@ QUORUM_LOST = runbook_steps("quorum_lost")
 )
 #: The lab host behind each name on the pages.
 HOSTS = {"manager1": "m1", "manager2": "m2", "manager3": "m3", "worker1": "w1"}
-INVENTORY = """
+INVENTORY = f"""
 [swarm_managers]
 manager[1:3]
 [swarm_workers]
@@ -29,6 +30,7 @@ worker1
 ansible_pipelining=true
 ansible_python_interpreter=/usr/bin/python3
 swarm_data_repository=~/swarm-data
+swarm_backup_password={BACKUP_PASSWORD}
 """
 #: The service ends up without a pin, so only the playbooks keep it with its volume.
 DEPLOY = """set -e

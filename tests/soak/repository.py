@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import base64
-import functools
 import hashlib
 import json
 import os
@@ -20,7 +19,7 @@ from pathlib import Path
 
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
-from helpers.data import PASSWORD, point_of
+from helpers.data import PASSWORD, password_of, point_of
 from soak.applications import EXCLUDED
 from soak.records import Copy, Record, copies_in
 
@@ -50,7 +49,7 @@ class Repository:
         directory.mkdir()
         execute(["mount", "-t", "tmpfs", "-o", f"size={_SIZE},mode=700", "repository", str(directory)])
         for part in ("points", "volumes"):
-            _initialize(directory / part, _password(self._password, part))
+            _initialize(directory / part, password_of(part, self._password))
 
     def setting(self) -> dict[str, object]:
         """The value of swarm_data_repository, or an entry of swarm_data_copies."""
@@ -75,19 +74,19 @@ class Repository:
         """The recovery points, oldest first, with the records that can be read from them now."""
         if not any(self.directory.glob("points/snapshots/*")):
             return []
-        stored = {path.name for path in self.directory.glob("volumes/snapshots/*")}
+        stored = {(path.parents[1].name, path.name) for path in self.directory.glob("volumes*/snapshots/*")}
         found = []
         for snapshot in json.loads(self._restic("points", "snapshots", "--json", "--tag=quorate-swarm-point") or "[]"):
             manifest = json.loads(self._restic("points", "dump", snapshot["id"], "/manifest.json") or "{}")
-            parts = {(copy["snapshot"], copy["entry"]) for copy in manifest.get("copies", [])}
-            copies = [copy for part in sorted(parts) if part[0] in stored for copy in self._copies(*part)]
-            has_excluded = any(part[0] in self._with_excluded for part in parts)
+            parts = {(copy["store"], copy["snapshot"], copy["entry"]) for copy in manifest.get("copies", [])}
+            copies = [copy for part in sorted(parts) if part[:2] in stored for copy in self._copies(*part)]
+            has_excluded = any(part[1] in self._with_excluded for part in parts)
             found.append(Point(point_of(snapshot), "complete" in snapshot["tags"], tuple(copies), has_excluded))
         return sorted(found, key=lambda point: point.id)
 
-    def _copies(self, snapshot: str, entry: str) -> list[Copy]:
+    def _copies(self, store: str, snapshot: str, entry: str) -> list[Copy]:
         if (snapshot, entry) not in self._read:
-            content = self._restic("volumes", "dump", snapshot, f"/{entry}")
+            content = self._restic(store, "dump", snapshot, f"/{entry}")
             self._read[snapshot, entry] = copies_in(content)
             if EXCLUDED.encode() in content:
                 self._with_excluded.add(snapshot)
@@ -96,20 +95,12 @@ class Repository:
     def _restic(self, part: str, *args: str) -> bytes:
         """What restic prints; nothing if it fails."""
         command = ["restic", "--no-cache", "--no-lock", f"--repo={self.directory / part}", *args]
-        environment = {"PATH": os.environ["PATH"], "RESTIC_PASSWORD": _password(self._password, part)}
+        environment = {"PATH": os.environ["PATH"], "RESTIC_PASSWORD": password_of(part, self._password)}
         result = subprocess.run(command, env=environment, capture_output=True, check=False, timeout=120)
         return result.stdout if result.returncode == 0 else b""
 
     def _resize(self, size: int) -> None:
         execute(["mount", "-o", f"remount,size={size}", str(self.directory)])
-
-
-@functools.cache
-def _password(given: str, part: str) -> str:
-    if part == "points":
-        return given
-    salt = b"quorate.swarm volumes"
-    return hashlib.scrypt(given.encode(), salt=salt, n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
 
 
 def _initialize(directory: Path, password: str) -> None:

@@ -15,31 +15,36 @@ import os
 import random
 import sys
 import tempfile
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from pathlib import Path
 from types import SimpleNamespace
+from typing import Any
 
 from .runner import collections_path
 
 sys.path.extend(collections_path().split(":"))
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import run_relay
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import address_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import store_for
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.tunnel import Grant, run_with_grant
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, PointArchive, tags_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.history import Wanted, read_chosen
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import CopyOutcome, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import grants
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.tests.unit import recovery_points
 from ansible_collections.quorate.swarm.tests.unit.backup_node import weaken_key
 
 MAIN, SECONDARY = "main", "secondary"
 KEPT = 2
 _SWARM = "blue"
+#: The host with the volume, and one that gets its snapshots as a loan.
+OWNER, BORROWER = "m1", "m2"
+STORE = store_for(_SWARM, OWNER, ())
 
 
 def id_of(night: int) -> str:
@@ -59,10 +64,14 @@ class Site:
     directory: Path
     environment: dict[str, str] = dataclasses.field(repr=False)
     timeout: int = 600
+    #: Whether the node has its own access to the main repository. Otherwise the controller relays it.
+    is_direct: bool = False
 
     def setting(self, name: str) -> dict[str, object]:
         environment = {**self.environment, "RESTIC_CACHE_DIR": str(self.directory / "controller")}
         place = {"repository": f"{self.address}/{name}", "password": "secret", "environment": environment}
+        if self.is_direct and name == MAIN:
+            place["node_environment"] = self.environment
         return {**place, "name": name, "initialize": True, "keep_last": KEPT, "timeout": self.timeout}
 
     def repository(self, name: str) -> Repository:
@@ -71,42 +80,36 @@ class Site:
     def create(self) -> None:
         """Create both repositories at an address `local:PATH`, with keys that are quick to open."""
         for repository in map(self.repository, (MAIN, SECONDARY)):
-            for part, password in ((POINTS, repository.password), (VOLUMES, repository.node_password)):
+            for part in (POINTS, VOLUMES):
                 restic = repository.restic(part)
                 restic.run(["init"])
                 master = restic.read(["cat", "masterkey", "--quiet"])
-                weaken_key(Path(repository.local_path, part, "keys"), master, password)
+                weaken_key(Path(repository.local_path, part, "keys"), master, repository.password_of(part))
 
-    @contextmanager
-    def node(self, name: str, path: str = "") -> Iterator[DataRepository]:
-        """A node reaches the main repository itself, and the secondary one through the relay. `path` finds its restic."""
-        repository = self.repository(name)
+    def _on_node[T](self, name: str, grant: Grant, work: Callable[[DataRepository], T], path: str = "") -> T:
+        """Do what a module does with the access that a task gets. `path` finds the node's restic."""
         variables = {"PATH": path or self.environment["PATH"], "RESTIC_CACHE_DIR": str(self.directory / "node")}
 
-        def opened(address: str) -> DataRepository:
-            options = repository.node_options(address)
+        def module(options: dict[str, Any]) -> dict[str, T]:
             options["environment"] += [f"{variable}={value}" for variable, value in variables.items()]
-            return DataRepository({**options, "repository": None})
+            return {"value": work(DataRepository({**options, "repository": None}))}
 
-        if name == MAIN:
-            yield opened("")
-            return
-        with run_relay(repository, "relayed") as relay:
-            yield opened(address_of(relay.port, "relayed"))
+        return run_with_grant(self.repository(name), grant, SimpleNamespace(transport="local"), module)["value"]
 
     def back_up(self, night: int) -> StoredPoint:
         catalog = Catalog(self.repository(MAIN))
-        storing.open_repository(catalog, [_SWARM], check_mode=False)
+        storing.open_repository(catalog, [_SWARM], check_mode=False, hosts=[OWNER])
         volume = self._new_directory() / "data"
         volume.mkdir()
         (volume / "file").write_bytes(content_of(night))
-        with self.node(MAIN) as node:
-            snapshot = node.tagged(DATA_TAG, SEALING_TAG, *tags_of(_SWARM, id_of(night))).store_tree(volume)
+        tags = [DATA_TAG, SEALING_TAG, *tags_of(_SWARM, id_of(night))]
+        grant = grants.upload_grant(catalog.repository, OWNER, STORE, tags)
+        snapshot = self._on_node(MAIN, grant, lambda node: node.tagged(*tags).store_tree(volume))
         archive = volume.with_name("archive.tar.gz")
         archive.write_bytes(os.urandom(1000))
         copy = recovery_points.copy("data", recovery_points.use(), snapshot=snapshot.id)
         point = dataclasses.replace(
-            recovery_points.point(copy, identifier=id_of(night)),
+            recovery_points.point(dataclasses.replace(copy, store=STORE), identifier=id_of(night)),
             archive=PointArchive(archive.name, hashlib.sha256(archive.read_bytes()).hexdigest(), copy.node_id),
         )
         return storing.store(Catalog(self.repository(MAIN)), point, archive, self._new_directory())
@@ -114,9 +117,7 @@ class Site:
     def copy(self, night: int) -> CopyOutcome:
         catalog = Catalog(self.repository(MAIN))
         source = copying.SourcePoints(catalog, _SWARM, "", lambda: str(self._new_directory()), new_id=id_of(night))
-        settings = SimpleNamespace(
-            get={"swarm_data_copies": [self.setting(SECONDARY)]}.get, is_given=lambda name: False, variables={}
-        )
+        settings = Settings({"swarm_data_copies": [self.setting(SECONDARY)]}, lambda value: value)
         return copying.update_copies(source, settings, takes_all=False, check_mode=False).copies[0]
 
     def choose(self, name: str, wanted: str = "latest") -> Point:
@@ -126,10 +127,13 @@ class Site:
         assert not chosen.archive_point, chosen.problems
         return chosen.point
 
-    def download(self, name: str, point: Point, path: str = "") -> bytes:
+    def download(self, name: str, point: Point, path: str = "", host: str = OWNER) -> bytes:
         target = self._new_directory()
-        with self.node(name, path) as node:
-            node.restore_tree(point.copies[0].snapshot, target)
+        snapshot = point.copies[0].snapshot
+        with grants.download_grant(
+            self.repository(name), host, {snapshot}, _SWARM, writes=False, undoes=False
+        ) as grant:
+            self._on_node(name, grant, lambda node: node.restore_tree(snapshot, target), path)
         return (target / "data/file").read_bytes()
 
     def _new_directory(self) -> Path:

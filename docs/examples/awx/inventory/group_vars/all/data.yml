@@ -1,7 +1,7 @@
 ---
 # Delete this file if you do not back up volume data.
 
-# Jobs and nodes must both reach it.
+# Only jobs reach it. They relay the data, so the nodes get no credentials.
 swarm_data_repository:
   repository: s3:https://s3.example.com/backups/data
   password: "{{ vault_data_password }}"
@@ -12,7 +12,7 @@ swarm_data_repository:
   keep_last: 7
   keep_daily: 14
 
-# Only jobs get these credentials, so an intruder on a node cannot delete this repository.
+# A second repository, at another provider.
 swarm_data_copies:
   - name: offsite
     repository: s3:https://offsite.example.net/backups/data

@@ -20,9 +20,9 @@ import time
 from pathlib import Path
 
 from common import MEGABYTE, Bench, Series, execute
-from data_retention import identifier
+from data_retention import STORE, create, identifier
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying, storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
@@ -51,8 +51,8 @@ class Scene:
             for dummy in range(megabytes):
                 file.write(self.random.randbytes(MEGABYTE))
         self.main = Repository.parse(self.entry("main"))
-        Catalog(self.main).prepare(check_mode=False)
-        Catalog(Repository.parse(self.entry("empty"))).prepare(check_mode=False)
+        create(self.main)
+        create(Repository.parse(self.entry("empty")))
         self.back_up(0)
 
     def entry(self, name: str, limit: int = 0) -> dict[str, object]:
@@ -63,10 +63,10 @@ class Scene:
         name, archive = identifier(hour), self.directory / "archive"
         archive.write_bytes(self.random.randbytes(MEGABYTE // 10))
         tags = ",".join([DATA_TAG, SEALING_TAG, *tags_of("blue", name)])
-        printed = self.main.restic(VOLUMES).read(["backup", "--json", "--quiet", f"--tag={tags}", str(self.file)])
+        printed = self.main.restic(STORE).read(["backup", "--json", "--quiet", f"--tag={tags}", str(self.file)])
         snapshot = json.loads(printed.splitlines()[-1])["snapshot_id"]
         point = dataclasses.replace(
-            point_of(dataclasses.replace(copy_of("db", "w1"), snapshot=snapshot, lineage="db")),
+            point_of(dataclasses.replace(copy_of("db", "m1"), snapshot=snapshot, store=STORE, lineage="db")),
             id=name,
             created=created_of(name),
             archive=PointArchive("archive.tar.gz", hashlib.sha256(archive.read_bytes()).hexdigest(), "m1"),
@@ -84,8 +84,8 @@ class Scene:
             raise RuntimeError(outcome)
 
     def plain(self, limit: int) -> None:
-        passwords = dict.fromkeys(("RESTIC_PASSWORD", "RESTIC_FROM_PASSWORD"), self.main.node_password)
-        places = [f"--from-repo={self.main.address(VOLUMES)}", f"--repo={self.copy / VOLUMES}"]
+        passwords = dict.fromkeys(("RESTIC_PASSWORD", "RESTIC_FROM_PASSWORD"), self.main.password_of(STORE))
+        places = [f"--from-repo={self.main.address(STORE)}", f"--repo={self.copy / STORE}"]
         options = ["--quiet", f"--cache-dir={self.copy}/cache", f"--limit-upload={limit}"]
         execute(["restic", "copy", *places, *options, *self.point.snapshots], {**os.environ, **passwords})
 
@@ -99,7 +99,9 @@ class Scene:
 
     def megabytes(self) -> float:
         """restic never replaces a file, so the growth of the copy is what was transferred."""
-        files = (path for part in ("points", "volumes") for path in (self.copy / part).rglob("*") if path.is_file())
+        files = (
+            path for part in ("points", "volumes", STORE) for path in (self.copy / part).rglob("*") if path.is_file()
+        )
         return sum(path.stat().st_size for path in files) / MEGABYTE
 
     def change_one_percent(self) -> None:

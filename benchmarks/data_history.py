@@ -5,7 +5,7 @@
 
 A night is the work of the node and of the controller, with real restic and retention. Ansible's fixed cost is left out.
 In the nights between, restic stores the volume after each file has got a new ctime. As with the stand-ins of a real night,
-no tree is then shared with another point. Those nights use keys that are quick to open.
+no tree is then shared with another point.
 """
 
 from __future__ import annotations
@@ -15,11 +15,10 @@ import dataclasses
 import os
 import shutil
 import time
-from collections.abc import Iterator
 from pathlib import Path
 
 from common import Bench, Series, execute
-from data_retention import identifier
+from data_retention import STORE, identifier
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental import timestamps
 from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental.changes_copy import ChangesCopy
@@ -27,7 +26,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.data.locations impor
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.upload import Item, Uploads
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import NOTHING
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
@@ -38,7 +37,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     tags_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
-from ansible_collections.quorate.swarm.tests.unit.backup_node import weaken_key
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
 
 FILES = 30_000
@@ -64,7 +62,7 @@ class Nights:
         began = sum(os.times()[:4])
         catalog = Catalog(self._repository)
         catalog.tidy()
-        storing.open_repository(catalog, ["blue"], check_mode=False)
+        storing.open_repository(catalog, ["blue"], check_mode=False, hosts=["m1"])
         self._upload()
         catalog = Catalog(self._repository)
         catalog.tidy()
@@ -77,21 +75,20 @@ class Nights:
         """Add points until as many exist as are kept."""
         other = self._directory / "other" / "_data"
         shutil.copytree(self._volume, other)
-        with self._quick_keys():
-            while self._count < KEPT:
-                node = self._next_uploads().repository("files")
-                node.store_tree(other / "log")  # for the live pass, which shares its trees with earlier ones
-                execute(["chmod", "-R", "u+r", str(other)])
-                self._snapshot = node.store_stand_ins(other, self._snapshot).id
-                self._snapshot = next(
-                    name for name in self._repository.restic(VOLUMES).snapshot_ids() if name.startswith(self._snapshot)
-                )
-                Catalog(self._repository).write(self._point(), None, self._directory, unnamed=1)
+        while self._count < KEPT:
+            node = self._next_uploads().repository("files")
+            node.store_tree(other / "log")  # for the live pass, which shares its trees with earlier ones
+            execute(["chmod", "-R", "u+r", str(other)])
+            self._snapshot = node.store_stand_ins(other, self._snapshot).id
+            self._snapshot = next(
+                name for name in self._repository.restic(STORE).snapshot_ids() if name.startswith(self._snapshot)
+            )
+            Catalog(self._repository).write(self._point(), None, self._directory, unnamed=1)
 
     def _next_uploads(self) -> Uploads:
         self._count += 1
         (self._volume / "log").write_text(str(self._count))
-        options = self._repository.node_options(self._repository.address(VOLUMES))
+        options = self._repository.node_options(STORE, self._repository.address(STORE))
         options["environment"].append(f"RESTIC_CACHE_DIR={self._directory / 'node'}")
         tags = [DATA_TAG, SEALING_TAG, *tags_of("blue", identifier(self._count))]
         return Uploads(
@@ -115,24 +112,11 @@ class Nights:
         uploads.trim_cache()
 
     def _point(self) -> Point:
-        point = point_of(dataclasses.replace(copy_of("files", "m1"), snapshot=self._snapshot))
+        point = point_of(dataclasses.replace(copy_of("files", "m1"), snapshot=self._snapshot, store=STORE))
         name = identifier(self._count)
         return dataclasses.replace(
             point, id=name, created=created_of(name), archive=None, ledger=Ledger(), review=Review()
         )
-
-    @contextlib.contextmanager
-    def _quick_keys(self) -> Iterator[None]:
-        repository = self._repository
-        for part, password in ((POINTS, repository.password), (VOLUMES, repository.node_password)):
-            keys = Path(repository.address(part), "keys")
-            shutil.copytree(keys, self._directory / part)
-            weaken_key(keys, repository.restic(part).read(["cat", "masterkey", "--quiet"]), password)
-        yield
-        for part in (POINTS, VOLUMES):
-            keys = Path(repository.address(part), "keys")
-            shutil.rmtree(keys)
-            (self._directory / part).rename(keys)
 
 
 def measure(bench: Bench) -> list[Series]:

@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 from common import Bench, Series
-from data_retention import SnapshotWriter, identifier
+from data_retention import STORE, SnapshotWriter, create, identifier
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
@@ -41,22 +41,25 @@ def build(directory: Path, count: int) -> Repository:
     repository = Repository.parse(
         {"directory": str(directory / "repository"), "password": "benchmark", "environment": cache}
     )
-    Catalog(repository).prepare(check_mode=False)
+    create(repository)
     data_tags, newest = [DATA_TAG, SEALING_TAG], tags_of("blue", point_of().id)
     (directory / "data").write_text("content")
-    restic = repository.restic(VOLUMES)
+    restic = repository.restic(STORE)
     restic.run(["backup", "--tag", ",".join([*data_tags, *newest]), "data"], directory=directory)
-    volumes = SnapshotWriter(repository, VOLUMES)
+    volumes = SnapshotWriter(repository, STORE)
     for dummy in range(PER_POINT - 1):
         volumes.add([*data_tags, *newest])
-    copies = [dataclasses.replace(copy_of(each["id"], "m1"), snapshot=each["id"]) for each in restic.snapshots()]
+    copies = [
+        dataclasses.replace(copy_of(each["id"], "m1"), snapshot=each["id"], store=STORE) for each in restic.snapshots()
+    ]
     point = dataclasses.replace(point_of(*copies), archive=None, ledger=Ledger())
     storing.store(Catalog(repository), point, None, directory)
     points = SnapshotWriter(repository, POINTS)
+    seals = SnapshotWriter(repository, VOLUMES)
     for hour in range(1, count):
         tags = tags_of("blue", identifier(hour))
         points.add([*tags, *(tag for tag in points.model["tags"] if tag not in newest)])
-        volumes.add([SEAL_TAG, *tags])
+        seals.add([SEAL_TAG, *tags])
         for dummy in range(PER_POINT):
             volumes.add([*data_tags, *tags])
     return repository

@@ -19,7 +19,11 @@ from typing import Any
 from common import MEGABYTE, Bench, execute, forget_connections, playbook, tasks_of
 from helpers import databases
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import (
+    POINTS,
+    VOLUMES,
+    derive_password,
+)
 from quorate_lab import Lab
 from quorate_lab.process import wait_until
 
@@ -107,10 +111,9 @@ class Controller:
         # restic fits the cost of a key to the load at its creation, so all repositories are copies of one.
         self._template = directory / "template"
         self._template.mkdir()
-        password = secrets.token_hex(16)
-        (self._template / "password").write_text(password)
-        self._node_password = Repository.parse(str(self._template)).node_password
-        for part, secret in ((POINTS, password), (VOLUMES, self._node_password)):
+        self._password = secrets.token_hex(16)
+        self._node_password = derive_password(self._password, VOLUMES)
+        for part, secret in ((POINTS, self._password), (VOLUMES, self._node_password)):
             command = ["restic", "init", "--repo", str(self._template / part)]
             execute(command, {**os.environ, **self._environment, "RESTIC_PASSWORD": secret})
 
@@ -136,7 +139,12 @@ class Controller:
         with socket.create_server(("127.0.0.1", 0)) as reserved:
             port = reserved.getsockname()[1]
         arguments = [str(self._directory / repository), str(port), *self._node.host.ssh_command()]
-        environment = {**os.environ, **self._environment, "NODE_PASSWORD": self._node_password}
+        environment = {
+            **os.environ,
+            **self._environment,
+            "RESTIC_PASSWORD": self._password,
+            "NODE_PASSWORD": self._node_password,
+        }
         began = time.monotonic()
         execute(["bash", "-c", text, "script", *arguments], environment)
         return time.monotonic() - began
@@ -144,7 +152,8 @@ class Controller:
     def _playbook(self, name: str, repository: str, variables: Mapping[str, Any]) -> float:
         log = self._directory / "ansible.log"
         log.unlink(missing_ok=True)
-        variables = {"swarm_data_repository": str(self._directory / repository), **variables}
+        place = {"directory": str(self._directory / repository), "password": self._password}
+        variables = {"swarm_data_repository": place, **variables}
         seconds = playbook(self._inventory, name, variables, {**self._environment, "ANSIBLE_LOG_PATH": str(log)})
         self.spent = {}
         for task, taken in tasks_of(log.read_text()):

@@ -22,14 +22,17 @@ from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import store_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, created_of, tags_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import POINT_TAG, Catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import point_of
 
 DEFAULT_ROUNDS = 1
 FEW, MANY, PER_POINT = 5_000, 50_000, 100
+#: The store of the only host.
+STORE = store_for("blue", "m1", ())
 
 
 class SnapshotWriter:
@@ -40,7 +43,7 @@ class SnapshotWriter:
         self._directory = Path(repository.address(part), "snapshots")
         key = json.loads(restic.read(["cat", "masterkey"]))
         self._encrypt, self._k, self._r = map(base64.b64decode, (key["encrypt"], key["mac"]["k"], key["mac"]["r"]))
-        (self.model,) = restic.snapshots()
+        (self.model,) = restic.snapshots(*(["--tag", POINT_TAG] if part == POINTS else []))
 
     def add(self, tags: list[str]) -> None:
         fields = {name: self.model[name] for name in ("time", "tree", "paths", "hostname")}
@@ -59,6 +62,11 @@ def identifier(hour: int) -> str:
     return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(1_700_000_000 + 3600 * hour))
 
 
+def create(repository: Repository) -> None:
+    """Create the repository with STORE, as the first backup does."""
+    storing.open_repository(Catalog(repository), ["blue"], check_mode=False, hosts=["m1"])
+
+
 def store(repository: Repository, hour: int, staging: Path) -> None:
     point = dataclasses.replace(
         point_of(), id=identifier(hour), created=created_of(identifier(hour)), archive=None, ledger=Ledger()
@@ -72,9 +80,12 @@ def seconds(bench: Bench, snapshots: int) -> float:
     with bench.directory() as directory:
         os.environ["RESTIC_CACHE_DIR"] = str(directory / "cache")
         repository = Repository.parse({"directory": str(directory / "repository"), "password": "benchmark"})
-        Catalog(repository).prepare(check_mode=False)
+        create(repository)
+        (directory / "data").write_text("content")
+        tags = [DATA_TAG, SEALING_TAG, *tags_of("blue", identifier(0))]
+        repository.restic(STORE).run(["backup", "--tag", ",".join(tags), "data"], directory=directory)
         store(repository, 0, directory)
-        points, volumes = SnapshotWriter(repository, POINTS), SnapshotWriter(repository, VOLUMES)
+        points, volumes = SnapshotWriter(repository, POINTS), SnapshotWriter(repository, STORE)
         count = snapshots // PER_POINT
         for hour in range(1, count + 1):
             tags = tags_of("blue", identifier(hour))
@@ -84,8 +95,8 @@ def seconds(bench: Bench, snapshots: int) -> float:
         began = time.monotonic()
         store(dataclasses.replace(repository, keep={"keep_last": 2}), count + 1, directory)
         spent = time.monotonic() - began
-        left = [len(repository.restic(part).snapshots()) for part in (POINTS, VOLUMES)]
-        if left != [2, PER_POINT + 1]:
+        left = [len(repository.restic(part).snapshots()) for part in (POINTS, VOLUMES, STORE)]
+        if left != [3, 1, PER_POINT]:  # `points` also has the record of the store
             raise RuntimeError(f"{left} snapshots are left")
         del os.environ["RESTIC_CACHE_DIR"]
         return spent

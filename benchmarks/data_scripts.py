@@ -40,7 +40,7 @@ export RCLONE_USER=node RCLONE_PASS=$(od -An -N16 -tx1 /dev/urandom | tr -d ' ')
 rclone serve restic --quiet --append-only --config=/dev/null --addr="127.0.0.1:$port" "$repository/volumes" &
 server=$!
 trap 'kill $server; rm -r "$work"' EXIT
-points() {{ restic --repo "$repository/points" --password-file "$repository/password" "$@"; }}
+points() {{ restic --repo "$repository/points" "$@"; }}
 on_node() {{
     until (: <"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do kill -0 $server || exit; sleep 0.02; done
     {{

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """6 and 60 small volumes of one node on S3 with 40 ms for each request, beside plain restic and the build of --against.
 
-Downloads are timed with a key of restic init. The nights only count requests and bytes, so their keys are quick to open.
+The node has its own access to the main repository, so that its requests can be told from those of the controller. Downloads
+are timed with the key that the build creates. The nights only count requests and bytes, so their keys are quick to open.
 """
 
 from __future__ import annotations
@@ -70,12 +71,12 @@ class ManyVolumes:
     def create_repositories(self) -> None:
         for name in _REPOSITORIES:
             repository = self._local(name)
-            for part, password in ((POINTS, repository.password), (VOLUMES, repository.node_password)):
+            for part in (POINTS, VOLUMES):
                 restic = repository.restic(part)
                 restic.run(["init"])
                 shutil.copytree(self._directory / name / part, self._directory / "empty" / name / part)
                 master = restic.read(["cat", "masterkey", "--quiet"])
-                weaken_key(self._directory / name / part / "keys", master, password)
+                weaken_key(self._directory / name / part / "keys", master, repository.password_of(part))
 
     def store_first_point(self, build: Path) -> None:
         with self._serve("main") as main, self._serve("secondary") as secondary:
@@ -85,6 +86,8 @@ class ManyVolumes:
 
     def time_downloads(self, bench: Bench, builds: dict[str, Path]) -> list[Series]:
         """Restore all volumes on a node that has neither them nor a cache. Plain restic has one snapshot of all."""
+        point = self._newest_point("main")
+        (store,) = point.snapshots_by_store
         snapshots = [
             {
                 "snapshot": copy.snapshot,
@@ -93,7 +96,7 @@ class ManyVolumes:
                     {"kind": "volume", "source": f"new-{copy.source}", "size": copy.size, "allocated": copy.allocated}
                 ],
             }
-            for copy in self._newest_point("main").copies
+            for copy in point.copies
         ]
         empty = self._directory / "empty/main" / VOLUMES
         with self._serve("main") as proxy:
@@ -101,9 +104,10 @@ class ManyVolumes:
             shutil.rmtree(keys)
             shutil.copytree(empty / "keys", keys)
             shutil.copytree(empty, proxy.bucket.directory / "plain")
-            options = Repository.parse(_setting(proxy)).node_options()
+            repository = Repository.parse(_direct_setting(proxy))
+            options = repository.node_options(store)
             options["environment"].append("RESTIC_CACHE_DIR=/root/scratch/cache")
-            variables = [*options["environment"], f"RESTIC_PASSWORD={options['password']}"]
+            variables = [*options["environment"], f"RESTIC_PASSWORD={repository.password_of(VOLUMES)}"]
             restic = shlex.join(["env", *variables, "restic", "--quiet", "--repo", proxy.bucket.repository("plain")])
             for dummy in range(2):
                 proxy.requests.clear()
@@ -129,12 +133,13 @@ class ManyVolumes:
         """Repeat the first point for each earlier day. The new snapshots have no index files, as after a prune."""
         first = self._newest_point(name)
         repository = self._local(name)
-        snapshots = self._directory / name / VOLUMES / "snapshots"
+        (store,) = first.snapshots_by_store
+        snapshots = self._directory / name / store / "snapshots"
         originals = {snapshots / snapshot: (snapshots / snapshot).read_bytes() for snapshot in first.snapshots}
         for day in range(1, KEPT):
             created = moment_text(moment(first.created) - day * 86400)
             retag = ["tag", "--json", "--quiet", f"--remove=point={first.id}", f"--add=point={point_id(created)}"]
-            messages = map(json.loads, repository.restic(VOLUMES).read([*retag, *first.snapshots]).splitlines())
+            messages = map(json.loads, repository.restic(store).read([*retag, *first.snapshots]).splitlines())
             ids = {
                 message["old_snapshot_id"]: message["new_snapshot_id"]
                 for message in messages
@@ -170,7 +175,9 @@ class ManyVolumes:
                 of_image[name] = [_bytes_of_last_upload(of_node, main) / 1000]
                 print(f"  {name}: {of_controller[name]} of {of_all[name]} requests, {of_image[name]} kB", flush=True)
                 for proxy in (main, secondary):
-                    assert len(os.listdir(proxy.bucket.directory / "swarm" / POINTS / "snapshots")) == KEPT
+                    top = proxy.bucket.directory / "swarm"
+                    records = len(list(top.glob(f"{VOLUMES}-*")))
+                    assert len(os.listdir(top / POINTS / "snapshots")) == KEPT + records
         baseline = next(iter(builds))
         return [
             Series(f"{self._count} volumes, requests of the controller", "requests", baseline, of_controller),
@@ -186,7 +193,7 @@ class ManyVolumes:
         variables = {
             "swarm_data_select": ["all"],
             "swarm_require_readiness": True,
-            "swarm_data_repository": _setting(main),
+            "swarm_data_repository": _direct_setting(main),
             "swarm_data_copies": [{**_setting(secondary), "name": "offsite"}],
         }
         environment = {"ANSIBLE_COLLECTIONS_PATH": str(build), "RESTIC_CACHE_DIR": str(cache), "PATH": self._path}
@@ -234,6 +241,10 @@ def _setting(proxy: DistantProxy) -> dict[str, Any]:
         "environment": bucket.environment,
         "keep_last": KEPT,
     }
+
+
+def _direct_setting(proxy: DistantProxy) -> dict[str, Any]:
+    return {**_setting(proxy), "node_environment": proxy.bucket.environment}
 
 
 def _has_lasting_cache(build: Path) -> bool:

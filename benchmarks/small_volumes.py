@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The CPU time of playbooks with 2 and 60 small volumes in a directory on the controller, beside the build of --against.
 
-Each build has its own repository with a generated password. The first backup, which creates it, is not measured.
+Each build has its own repository. The first backup, which creates it, is not measured.
 """
 
 from __future__ import annotations
@@ -33,9 +33,12 @@ class Site:
         self._swarm = swarm
         self._directory = directory
 
+    def _setting(self, build: str) -> dict[str, str]:
+        return {"directory": str(self._directory / build), "password": "of the benchmark"}
+
     def run(self, name: str, build: str) -> float:
         variables = {
-            "swarm_data_repository": str(self._directory / build),
+            "swarm_data_repository": self._setting(build),
             "swarm_data_select": ["all"],
             "health_fail_on": "never",
         }
@@ -49,7 +52,7 @@ class Site:
 
     def download(self, build: str) -> float:
         """Restore the volumes of the newest recovery point under new names, in a play of one task, and compare them."""
-        catalog = Catalog(Repository.parse(str(self._directory / build)))
+        catalog = Catalog(Repository.parse(self._setting(build)))
         copies = catalog.read(catalog.listed()[0]).copies
         assert len(copies) == MANY
         snapshots: list[dict[str, Any]] = []

@@ -1,11 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The encrypted and decrypted forms of archives that pass through the controller. A role makes each of them once."""
+"""The encrypted and decrypted forms of archives that pass through the controller. A run makes each of them once."""
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
+import typing as t
 from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, plain_name
@@ -31,9 +33,11 @@ def encrypt_archive(archive: Path, expected: str, settings: Settings) -> Path:
     checksum = checksum_of(archive)
     if expected and expected.lower() != checksum:
         raise CopyFailed(f"copy {archive}", f"its SHA-256 is {checksum}, not {expected}", "Make a new backup")
-    target = _folder(checksum, settings) / f"{archive.name}{ENCRYPTED}"
-    if not target.exists():
-        encryption.encrypt(archive, target, backup_password(settings))
+    target = Path(create_temporary_directory(f"encrypted-{checksum}"), f"{archive.name}{ENCRYPTED}")
+    password = backup_password(settings)
+    with _once(target, [password]) as is_needed:
+        if is_needed:
+            encryption.encrypt(archive, target, password)
     return target
 
 
@@ -44,12 +48,18 @@ def decrypt_archive(archive: Path, identity: str, settings: Settings) -> Path:
         target = Path(create_temporary_directory(), plain_name(archive.name))
         encryption.decrypt_with_identity(archive, target, identity)
         return target
-    target = _folder(checksum, settings) / plain_name(archive.name)
-    if not target.exists():
-        encryption.decrypt(archive, target, encryption.known_passwords(settings))
+    target = Path(create_temporary_directory(f"decrypted-{checksum}"), plain_name(archive.name))
+    passwords = encryption.known_passwords(settings)
+    with _once(target, passwords) as is_needed:
+        if is_needed:
+            encryption.decrypt(archive, target, passwords)
     return target
 
 
-def _folder(checksum: str, settings: Settings) -> Path:
-    """Return the folder for what is made of a file. A later role of the play gets another: it may have another password."""
-    return Path(create_temporary_directory(f"{checksum}-{settings.run}" if settings.run else ""))
+@contextlib.contextmanager
+def _once(target: Path, passwords: t.Sequence[str]) -> t.Iterator[bool]:
+    """Yield whether the block must make a file, because the run has not made it with these passwords yet."""
+    marker = target.with_name(f".{target.name}.made")
+    digest = hashlib.sha256(repr([target, *map(str, passwords)]).encode()).hexdigest()
+    yield not marker.exists() or marker.read_text() != digest
+    marker.write_text(digest)

@@ -42,7 +42,12 @@ class Lost:
         lab.hosts["m1"].run("docker network create --driver overlay web")
         gossip.serve_everywhere(lab.hosts["m1"], ["web"])
         self._wait_for_answers()
-        playbook(self.inventory, "backup", {"backup_method": "hot", "swarm_copies": str(directory / "archives")})
+        plain = {
+            "host": "localhost",
+            "directory": str(directory / "archives"),
+            "encrypt": False,
+        }  # the script needs that
+        playbook(self.inventory, "backup", {"backup_method": "hot", "swarm_copies": [plain]})
         (self.archive,) = (directory / "archives").glob("*.tar.gz")
 
     def _wait_for_answers(self) -> None:

@@ -101,7 +101,7 @@ class Lost:
         archives = directory / "archives"
         variables = {"backup_hosts": ["m2"], "backup_method": "cold", "swarm_copies": str(archives)}
         playbook(self.inventory, "backup", variables)
-        (self.archive,) = archives.glob("*.tar.gz")
+        (self.archive,) = archives.glob("*.tar.gz.age")
 
     def lose(self, first: str, *, all_of_them: bool, used: bool = False) -> list[Host]:
         """Lose all managers, or all but *first*, get fresh hosts in their place, and return all, *first* first.

@@ -45,7 +45,7 @@ def times(bench: Bench) -> Series:
     with bench.directory() as directory:
         inventory = lab.write_inventory(directory / "inventory")
         playbook(inventory, "backup", {"swarm_copies": str(directory / "archives")})
-        (archive,) = directory.glob("archives/*.tar.gz")
+        (archive,) = directory.glob("archives/*.tar.gz.age")
 
         def restore() -> float:
             engine_off(host)

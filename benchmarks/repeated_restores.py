@@ -50,7 +50,7 @@ def lose_managers(lab: Lab, directory: Path) -> Path:
         lab.rm(name)
     for name, address in zip((*FRESH, "w2"), addresses, strict=True):
         lab.add(name, address=address)
-    (archive,) = (directory / "archives").glob("*.tar.gz")
+    (archive,) = (directory / "archives").glob("*.tar.gz.age")
     return archive
 
 

@@ -49,7 +49,7 @@ class Lost:
         lab, old = self.lab, self.lab.hosts["m1"].address
         archives, inventory = self.directory / f"archives-{next(self.losses)}", self.directory / "inventory"
         playbook(lab.write_inventory(inventory), "backup", {"backup_method": "hot", "swarm_copies": str(archives)})
-        (archive,) = archives.glob("*.tar.gz")
+        (archive,) = archives.glob("*.tar.gz.age")
         lab.rm("m1")
         manager = lab.add("m1", address=next(self.free) if moves else old)
         forget_connections(lab)

@@ -5,18 +5,36 @@
 
 from __future__ import annotations
 
+import dataclasses
+import tempfile
 import typing as t
+from pathlib import Path
 
+from ansible.errors import AnsibleError
+
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, plain_name
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.password_record import salt_of
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import stored_archives
+from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchive, StoredArchives
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
     allows_become,
     entry_at,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.encryption import decrypt, known_passwords
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import reading_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import runs_on_controller
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import (
+    HostDirectory,
+    runs_on_controller,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
+    create_temporary_directory,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
@@ -40,4 +58,27 @@ class ActionModule(FirstContactAction):
         self._require_answer(task_vars)
         result = super()._execute(options, task_vars)
         result.pop("invocation", None)  # it has the passwords
-        return result
+        if result.get("failed") or not options.get("directory") or not int(options.get("inspect", 1)):
+            return result
+        directory = HostDirectory(self, task_vars, options["directory"])
+        archives = decode(StoredArchives, result).archives
+        newest = {archive.cluster_id: archive.name for archive in reversed(archives)}.values()
+        for position, archive in enumerate(archives):
+            if archive.name in newest and archive.name.endswith(ENCRYPTED):
+                archives[position] = _inspect(archive, directory, settings)
+        return {**result, "archives": encode(archives)}
+
+
+def _inspect(archive: StoredArchive, directory: HostDirectory, settings: Settings) -> StoredArchive:
+    """Verify an archive that has a password. Without the right one, it stays unchecked."""
+    with tempfile.TemporaryDirectory(dir=create_temporary_directory("inspection")) as folder:
+        plain = Path(folder, plain_name(archive.name))
+        try:
+            encrypted = directory.fetch(archive.name, Path(folder))
+            if not salt_of(encrypted):
+                return archive
+            decrypt(encrypted, plain, known_passwords(settings))
+        except (SwarmError, AnsibleError) as error:  # the password may be in a closed vault
+            state: t.Any = "damaged" if isinstance(error, BadArchive) else "unchecked"
+            return dataclasses.replace(archive, state=state, problem=str(error))
+        return stored_archives.inspect_archive(archive, plain)

@@ -12,6 +12,8 @@ import tempfile
 import typing as t
 from pathlib import Path
 
+from ansible.errors import AnsibleError
+
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.listing import describe
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import (
     cluster_of_name,
@@ -40,12 +42,12 @@ class ActionModule(ModuleAction):
         if not result.get("encrypted"):
             return result
         directory = HostDirectory(self, task_vars, result["directory"])
-        passwords = known_passwords(Settings.of(self, task_vars))
+        settings = Settings.of(self, task_vars)
         archives = list(result["archives"])
         settled = set()
         for name in result["encrypted"]:
             if cluster_of_name(name) not in settled:
-                found = _inspect(directory, name, passwords, options.get("level") == "manifest")
+                found = _inspect(directory, name, settings, options.get("level") == "manifest")
                 archives.append(encode(found))
                 if found.error != BadArchive.kind and is_past(time_of_name(name)):
                     settled.add(cluster_of_name(name))
@@ -54,16 +56,17 @@ class ActionModule(ModuleAction):
         return {**result, "archives": archives[: int(newest)] if newest else archives}
 
 
-def _inspect(directory: HostDirectory, name: str, passwords: t.Sequence[str], only_manifest: bool) -> ArchiveInfo:
+def _inspect(directory: HostDirectory, name: str, settings: Settings, only_manifest: bool) -> ArchiveInfo:
     """Describe an encrypted archive as the module describes a plain one."""
     path = posixpath.join(directory.path, name)
     with tempfile.TemporaryDirectory(dir=create_temporary_directory("inspection")) as temporary:
         folder = Path(temporary)
         plain = folder / plain_name(name)
         try:
-            decrypt(directory.fetch(name, folder), plain, passwords)
-        except SwarmError as error:
-            return ArchiveInfo(path, size=0, good=False, problem=str(error), error=error.kind, manifest=None)
+            decrypt(directory.fetch(name, folder), plain, known_passwords(settings))
+        except (SwarmError, AnsibleError) as error:  # the password may be in a closed vault
+            kind = getattr(error, "kind", SwarmError.kind)
+            return ArchiveInfo(path, size=0, good=False, problem=str(error), error=kind, manifest=None)
         verify = functools.partial(check.contents_of, level="files", unlock_keys=(), folder=folder)
         found = check.entry_of(describe(plain), None if only_manifest else verify, allow_foreign=False)
     return dataclasses.replace(found, path=path, problem=found.problem and found.problem.replace(str(plain), path))

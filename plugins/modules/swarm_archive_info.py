@@ -21,7 +21,9 @@ options:
     description: Take the directory or repository from this entry of the variable C(swarm_copies), counted from 0.
     type: int
   inspect:
-    description: Number of the newest archives of a directory whose checksums are verified. Encrypted ones are not.
+    description:
+      - Number of the newest archives of a directory whose checksums are verified.
+      - Of those with a password, the controller verifies only the newest of each swarm. Those for recipients are not verified.
     type: int
     default: 20
 seealso:

@@ -167,7 +167,7 @@ def test_mesh_answers_after_quorum_recovery(swarm: Swarm) -> None:
 
 def test_mesh_answers_after_a_restore_on_a_fresh_manager(swarm: Swarm, tmp_path: Path) -> None:
     swarm.run("backup", backup_method="hot", swarm_copies=str(tmp_path))
-    (archive,) = tmp_path.glob("*.tar.gz")
+    (archive,) = tmp_path.glob("*.tar.gz.age")
     address = swarm.manager.address
     swarm.lab.rm("m1")
     swarm.lab.add("m1", address=address)

@@ -163,14 +163,15 @@ def test_a_reader_takes_any_known_password_and_tells_a_wrong_one_from_damage(swa
     assert BACKUP_PASSWORD not in options_sent_to_nodes(swarm)
 
 
-@needs("age", "age-keygen")
+@needs("age")
 def test_an_archive_for_recipients_needs_no_password(swarm: Site) -> None:
     identity = pyrage.x25519.Identity.generate()
     (swarm.controller / "identity").write_text(str(identity))
     swarm.variables["swarm_backup_password"] = ""
     place = {"host": "localhost", "directory": "~/copies", "recipients": [str(identity.to_public())]}
-    swarm.add_archive("m1")
-    succeed(swarm, "copy_archive", copy_archive_host="m1", swarm_copies=[place])
+    succeed(swarm, "backup", swarm_copies=[place])
+    (copy,) = stored(swarm.controller / "copies")
+    copy.write_bytes(pyrage.encrypt(copy.read_bytes(), [identity.to_public()]))  # the simulated age only copies
     swarm.variables |= {"swarm_archive_on": "localhost", "swarm_archive": "~/copies/latest"}
     assert "Set swarm_archive_age_identity" in fail(swarm, "verify_backup")
     succeed(swarm, "verify_backup", swarm_archive_age_identity="~/identity")

@@ -31,6 +31,7 @@ from helpers.backup import (
     untouched,
     without_versions,
 )
+from helpers.encryption import decrypt
 from helpers.runner import AnsibleRun, RunModule, RunPlaybook
 
 from quorate_lab import Host, Lab
@@ -64,10 +65,11 @@ def back_up(lab: Lab, playbook: RunPlaybook, variables: dict[str, Any], folder: 
     assert modes[:2] == ["700 root", "600 root"]
     assert traces(taken) == []
 
-    # the copy on the controller is the archive, and as private
+    # the copy on the controller is the encrypted archive, and as private
     (copy,) = collected.glob("*.tar.gz*")
-    assert copy.name == Path(archive).name
+    assert copy.name == f"{Path(archive).name}.age"
     assert (copy.stat().st_mode & 0o777, collected.stat().st_mode & 0o777) == (0o600, 0o700)
+    copy = decrypt(copy, folder)
     checksum = hashlib.sha256(copy.read_bytes()).hexdigest()
     assert taken.run(["sha256sum", archive]).stdout.split()[0] == checksum
 
@@ -134,7 +136,7 @@ def test_playbook(lab: Lab, playbook: RunPlaybook, tmp_path: Path) -> None:
         made |= {path for path in archives(taken) if path.endswith(".tar.gz")}
     assert len(made) == 3
     assert set(archives(taken)) == made - {oldest} | {f"{DIRECTORY}/notes.txt"}
-    copies = {path.name for path in collected.iterdir() if not path.name.endswith(".series.json")}
+    copies = {path.name.removesuffix(".age") for path in collected.iterdir() if not path.name.endswith(".series.json")}
     (sheet,) = collected.glob("RECOVERY-*.txt")
     assert copies == {sheet.name, *(Path(path).name for path in archives(taken))}
     assert "1 older removed" in summary(run)[0]

@@ -29,6 +29,7 @@ from helpers.backup import (
     untouched,
     wait_until_healthy,
 )
+from helpers.encryption import decrypt
 from helpers.runner import RunModule, RunPlaybook
 
 from quorate_lab import Lab
@@ -107,7 +108,9 @@ def test_unlocked_again_and_the_key_shows_nowhere(lab: Lab, playbook: RunPlayboo
     assert f"needs the unlock key uk1:{digest[:32]}" in needed
     assert manifest["unlock_key_fingerprint"] in run.stdout, "the manifest is not among what was shown"
     unpacked = subprocess.run(
-        ["gunzip", "--stdout", collected / Path(archive).name], check=True, stdout=subprocess.PIPE
+        ["gunzip", "--stdout", decrypt(collected / f"{Path(archive).name}.age", tmp_path)],
+        check=True,
+        stdout=subprocess.PIPE,
     )
     for name, form in forms.items():
         assert form not in (run.stdout + run.stderr).encode(), name

@@ -100,7 +100,7 @@ class Project:
             **self.staging.variables(main_points=1, offsite_points=2),
             "rotate_unlock_key_autolock": "disabled",
             "backup_keep": 1,
-            "swarm_copies": [self._destination("staging/plain", keep_last=1)],
+            "swarm_copies": [self._destination("staging/plain", keep_last=1, encrypt=False)],
         }
         recipients = [self.identity.with_suffix(".pub").read_text().strip()]
         production = {

@@ -65,7 +65,8 @@ def test_the_sheet_restores_the_only_node_at_its_old_address_from_a_copy_of_arch
         old, new = tmp_path / "old", tmp_path / "new"
         before, address, env = identity(lab.host("m1")), lab.host("m1").address, new_controller(lab, old)
         copy = {"repository": bucket.repository(), "password": PASSWORD, "environment": bucket.environment}
-        (old / "site.json").write_text(json.dumps({"swarm_copies": ["~/copies", {**copy, "initialize": True}]}))
+        site = {"swarm_backup_password": PASSWORD, "swarm_copies": ["~/copies", {**copy, "initialize": True}]}
+        (old / "site.json").write_text(json.dumps(site))
         run_as_new_user("ansible-playbook -i m1, quorate.swarm.backup -e @site.json -e backup_method=hot", old, env)
         (sheet,) = (file.read_text() for file in old.glob("copies/RECOVERY-*.txt"))
         restic = {**env, **bucket.environment, "RESTIC_PASSWORD": PASSWORD}
@@ -77,5 +78,10 @@ def test_the_sheet_restores_the_only_node_at_its_old_address_from_a_copy_of_arch
         lab.add("m1", address=address)
 
         credentials = {f"archives2_{name.lower()}": value for name, value in bucket.environment.items()}
-        follow(sheet, new, new_controller(lab, new), {"archives2_password": PASSWORD, **credentials})
+        follow(
+            sheet,
+            new,
+            new_controller(lab, new),
+            {"archives2_password": PASSWORD, "backup_password": PASSWORD, **credentials},
+        )
         assert (identity(lab.host("m1")), nodes(lab.host("m1"))) == (with_new_tokens(before), {"m1": "leader"})

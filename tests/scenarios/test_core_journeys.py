@@ -108,7 +108,7 @@ def test_with_an_archive(lab_factory, tmp_path):
         user = User(lab, tmp_path)
         user.configure(swarm_copies=[str(tmp_path / "archives")])
         user.type(f"{PLAY}backup -e backup_method=cold -e backup_hosts=m2")
-        (archive,) = (tmp_path / "archives").glob("*.tar.gz")
+        (archive,) = (tmp_path / "archives").glob("*.tar.gz.age")
         plan = lose_and_restore(lab, user)
         assert f"-e swarm_archive={archive} " in plan and re.search(r"m1 +in no swarm +joins as a manager", plan)
 

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import ask, has_lost, leader, node_id, nodes, wait_until_healthy
+from helpers.encryption import decrypt
 from helpers.escrow import Escrow
 from helpers.health import ACCEPTED, DEFECT
 from helpers.prometheus import prometheus
@@ -220,7 +221,8 @@ def test_metrics_of_all_runs_are_what_prometheus_reads(scene: Scene, playbook: R
     text = "".join(path.read_text() for path in files.values())
     promtool(["check", "metrics"], text)
     samples = dict(line.rsplit(" ", 1) for line in text.splitlines() if not line.startswith("#"))
-    (archive,) = collected.glob("*.tar.gz*")
+    (encrypted,) = collected.glob("*.tar.gz*")
+    archive = decrypt(encrypted, tmp_path)
     assert samples[f'quorate_swarm_managers_reachable{{cluster_id="{swarm}"}}'] == "3"
     assert samples[f'quorate_swarm_findings{{cluster_id="{swarm}",severity="warning"}}'] == "0"
     for name in ("last_backup_size_bytes", "newest_archive_size_bytes"):
@@ -261,7 +263,8 @@ def test_old_backups_mixed_engines_copied_state_and_a_ca_rotation_are_found(
     """Its backup is old, a node has a newer engine, a state directory was copied, the root CA is being replaced."""
     with lab_factory(managers=1, workers=1) as lab:
         manager, worker = lab.host("m1"), lab.host("w1")
-        playbook(lab, "backup", {"swarm_copies": str(tmp_path), "backup_allow_control_plane_outage": True})
+        plain = {"host": "localhost", "directory": str(tmp_path), "encrypt": False}
+        playbook(lab, "backup", {"swarm_copies": [plain], "backup_allow_control_plane_outage": True})
         (archive,) = tmp_path.glob("*.tar.gz*")
         make_older(archive, hours=30)
         token = ask(manager, "GET", "/swarm")["JoinTokens"]["Worker"]

@@ -20,7 +20,7 @@ def test_a_late_worker_keeps_its_node_and_no_dead_manager_is_awaited(lab_factory
     # The nodes get three minutes to reconnect only in a swarm that has tasks.
     create_service(lab.hosts["m1"], "web", "--constraint=node.role==worker")
     playbook(lab, "backup", {"backup_method": "hot", "backup_hosts": ["m1"], "swarm_copies": str(tmp_path / "copies")})
-    (archive,) = (tmp_path / "copies").glob("*.tar.gz")
+    (archive,) = (tmp_path / "copies").glob("*.tar.gz.age")
     lab.rm("m1")
     lab.rm("m2")
     lab.add("m1", address=first)

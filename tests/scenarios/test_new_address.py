@@ -130,7 +130,7 @@ def test_restore_in_another_subnet(site: Site, playbook: RunPlaybook) -> None:
         point = {"restore_at": str(ask(site.manager, "GET", f"/configs/{late}")["Version"]["Index"] - 1)}
     options = {"backup_method": "hot", "swarm_copies": str(site.directory / "archives"), **site.keys}
     playbook(site.lab, "backup", options, inventory=site.inventory())
-    (archive,) = (site.directory / "archives").glob("*.tar.gz")
+    (archive,) = (site.directory / "archives").glob("*.tar.gz.age")
     site.lab.rm("m1")
     m1 = site.lab.add("m1", address=site.lab.network.addresses()[20])
     inventory, variables = site.inventory(), {"restore_host": "m1", "swarm_archive": str(archive), **site.keys, **point}
@@ -209,7 +209,7 @@ def test_a_manager_behind_nat(
         playbook(lab, "backup", options, inventory=forward())
         playbook(lab, "verify_backup", DRILL, inventory=forward())
 
-        (archive,), before = (tmp_path / "archives").glob("*.tar.gz"), identity(m1)
+        (archive,), before = (tmp_path / "archives").glob("*.tar.gz.age"), identity(m1)
         lab.rm("m1")
         m1, m2 = lab.add("m1", address=lab.network.addresses()[20]), lab.add("m2")
         inventory = forward(m1, m2)

@@ -54,7 +54,7 @@ class Scene:
         """One copy of each kind. The repositories are one on the manager and one on the controller."""
         return [
             {"host": "store", "directory": "/srv/encrypted", "recipients": [self.recipient], "keep_last": 1},
-            {"host": "localhost", "directory": str(self.here / "plain"), "keep_daily": 7},
+            {"host": "localhost", "directory": str(self.here / "plain"), "encrypt": False, "keep_daily": 7},
             {
                 "repository": "/srv/restic",
                 "password": PASSWORD,
@@ -174,7 +174,7 @@ def test_copies_that_fail_are_named_after_the_engine_is_up_again(scene: Scene, p
         assert re.search(rf"Could not copy {Path(new).name} to {target}: [^:]*.*{cause}", line), line
     assert line.count(f"It is kept as {new} on m1") == 3
     assert line.count("quorate.swarm.copy_archive -e copy_archive_host=m1") == 3
-    assert [path.name for path in (scene.here / "good").glob("*.tar.gz*")] == [Path(new).name]
+    assert [path.name for path in (scene.here / "good").glob("*.tar.gz*")] == [f"{Path(new).name}.age"]
     (written,) = (scene.here / "metrics").iterdir()
     copied = re.findall(r'^quorate_swarm_backup_copied{.*target="(.*)"} (.)$', written.read_text(), re.MULTILINE)
     assert copied == [
@@ -187,7 +187,7 @@ def test_copies_that_fail_are_named_after_the_engine_is_up_again(scene: Scene, p
     on(scene.store, "/srv/full").unlink()
     again = {"copy_archive_host": "m1", "swarm_copies": copies[:1]}
     run(scene, playbook, "copy_archive", again)
-    assert [path.name for path in on(scene.store, "/srv/full").glob("*.tar.gz*")] == [Path(new).name]
+    assert [path.name for path in on(scene.store, "/srv/full").glob("*.tar.gz*")] == [f"{Path(new).name}.age"]
     assert run(scene, playbook, "copy_archive", again).recap["m1"]["changed"] == 0
 
 

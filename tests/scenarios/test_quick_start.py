@@ -15,6 +15,7 @@ import pytest
 from conftest import LabFactory
 from helpers.backup import unit
 from helpers.control_host import PROGRAMS, as_ops, heartbeats, install_ansible, start_monitor
+from helpers.encryption import decrypt
 from helpers.manual import DOCS, code_blocks, example_files, runbook_steps
 from helpers.new_user import run_unprivileged, unprivileged_user
 from helpers.releases import unpack_release
@@ -33,6 +34,12 @@ OFFSITE_PASSWORD = "of-the-second-repository"
 
 def collection() -> Path:
     return Path(collections_path(), "ansible_collections/quorate/swarm")
+
+
+def shown_password(output: str) -> str:
+    """The password that the commands of the first backup have made, or else one for a user who has skipped them."""
+    shown = re.search(r"(?m)^swarm_backup_password: (\w+)", output)
+    return shown[1] if shown else OFFSITE_PASSWORD
 
 
 def deploy_notes(lab: Lab) -> None:
@@ -71,15 +78,16 @@ def test_the_first_backup_from_a_git_url_and_its_restore(lab_factory: LabFactory
         output = run_unprivileged(user, f"cd checkout\n{commit}\n{commands}")
         verification = output.partition("quorate.swarm.verify_backup")[2].partition("quorate.swarm.health")[0]
         assert re.search(r"worker1\S* +volume notes", verification)
-        assert (home / "swarm-data/password").is_file()
-        (archive,) = (home / "swarm-backups").rglob("*.tar.gz")
-        with tarfile.open(archive) as state:
+        assert not (home / "swarm-data/password").exists()
+        (archive,) = (home / "swarm-backups").glob("swarm_*")
+        with tarfile.open(decrypt(archive, home, shown_password(output))) as state:
             assert "swarm/certificates/swarm-node.crt" in state.getnames()
 
         replace_every_node(lab)
         user.learn_hosts(HOSTS)
         restore = "ansible-playbook -i inventory quorate.swarm.restore -e swarm_recovery_point=latest -e restore_confirmed=true"
-        run_unprivileged(user, f"rm -r .ansible/cp; cd checkout\n{runbook_steps('restore')[2]}{restore}")
+        vault = "export ANSIBLE_VAULT_PASSWORD_FILE=~/.swarm-vault-password"
+        run_unprivileged(user, f"rm -r .ansible/cp; cd checkout; {vault}\n{runbook_steps('restore')[2]}{restore}")
         assert note_of_the_task(lab) == "first note"
 
 
@@ -98,10 +106,10 @@ def add_controller(lab: Lab) -> Host:
     return controller
 
 
-def write_production_files(controller: Host, bucket: Bucket, page: str) -> None:
+def write_production_files(controller: Host, bucket: Bucket, page: str, password: str) -> None:
     placeholders = {
         "s3:https://s3.example.org/swarm-data": bucket.repository(),
-        "LONG_RANDOM_PASSWORD": OFFSITE_PASSWORD,
+        "LONG_RANDOM_PASSWORD": password,
         "S3_KEY_ID": json.dumps(bucket.environment["AWS_ACCESS_KEY_ID"]),
         "S3_SECRET_KEY": json.dumps(bucket.environment["AWS_SECRET_ACCESS_KEY"]),
         "https://healthchecks.example.org/ping/DAILY_UUID": start_monitor(controller, "daily", "healthchecks"),
@@ -165,13 +173,15 @@ def test_the_production_setup_from_a_tarball(
         if not autolock:
             (controller.disk / "home/ops/inventory").write_text(code_blocks(FIRST_BACKUP, "ini")[0])
             commands += "".join(first_backup)
-        type_commands(controller, commands)
+        password = shown_password(type_commands(controller, commands))
 
-        write_production_files(controller, bucket, page)
+        write_production_files(controller, bucket, page, password)
+        if earlier_release:  # the step of the porting guide
+            as_ops(controller, f"echo swarm_backup_password: {password} >>swarm/group_vars/all/vault.yml")
         output = type_commands(controller, "cd swarm\n" + "".join(code_blocks(page, "console")))
         assert (heartbeats(controller, "daily"), heartbeats(controller, "weekly")) == (["up"], ["up"])
-        assert OFFSITE_PASSWORD not in output
-        assert as_ops(controller, f"grep -r {OFFSITE_PASSWORD} swarm", check=False).returncode == 1
+        assert password not in output
+        assert as_ops(controller, f"grep -r {password} swarm", check=False).returncode == 1
         assert "password manager, folder Swarm" in as_ops(controller, "cat swarm-data/RECOVERY-*.txt").stdout
         for job, calendar in {"backup": "=*-*-* 02:00:00", "verify": "=Sun *-*-* 08:00:00"}.items():
             timer = unit(controller, f"quorate-swarm-{job}.timer", "UnitFileState", "ActiveState", "TimersCalendar")

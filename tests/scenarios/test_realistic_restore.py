@@ -22,7 +22,7 @@ VOLUMES = "/var/lib/docker/volumes"
 def back_up(playbook, lab, tmp_path, host, **variables):
     """Back up one manager, and return the variables that restore its archive on a host of the same name."""
     playbook(lab, "backup", {"backup_hosts": [host], "swarm_copies": str(tmp_path), **variables})
-    (archive,) = tmp_path.rglob("*.tar.gz")
+    (archive,) = tmp_path.rglob("*.tar.gz.age")
     return {
         "restore_host": host,
         "swarm_archive": str(archive),

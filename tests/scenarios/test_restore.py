@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 from conftest import LabFactory
 from helpers.backup import ask, changes, fill, is_healthy, node_id, nodes, repeated
+from helpers.encryption import decrypt
 from helpers.restore import (
     engine_off,
     engine_on,
@@ -57,6 +58,7 @@ class Loss:
 
     lab: Lab
     archive: Path
+    manifest: dict[str, Any]
     manager: Host
     others: tuple[Host, Host]
     worker: Host
@@ -126,7 +128,8 @@ def loss(
         archived_tasks = running_tasks(m1, worker_id)
         playbook(lab, "backup", {"swarm_copies": str(directory / "archives")})
         (archive,) = (directory / "archives").glob("*.tar.gz*")
-        archived = read_manifest(archive)["node"]
+        manifest = read_manifest(decrypt(archive, directory))
+        archived = manifest["node"]
         before, key_digest = identity(m1), unlock_key_digest(m1)
         # The archive does not know a task that the backup has moved here from the manager that it stopped.
         tasks = archived_tasks & running_tasks(m1, worker_id)
@@ -148,6 +151,7 @@ def loss(
         yield Loss(
             lab=lab,
             archive=archive,
+            manifest=manifest,
             manager=first,
             others=others,
             worker=worker,
@@ -193,7 +197,7 @@ def refuse(loss: Loss, playbook: RunPlaybook, variables: dict[str, Any], invento
 @pytest.mark.parametrize("loss", VARIANTS[:1], indirect=True, ids=str)
 def test_refused_without_confirmation(loss: Loss, playbook: RunPlaybook) -> None:
     said = refuse(loss, playbook, loss.variables(), loss.inventory)
-    manifest = read_manifest(loss.archive)
+    manifest = loss.manifest
     assert f"will make {loss.manager.name} the first manager of swarm" in said
     assert manifest["cluster"]["id"] in said and manifest["created"] in said
     assert "restore_confirmed" in said
@@ -243,7 +247,7 @@ def test_nodes_are_those_of_the_inventory(restored: Loss) -> None:
     assert len(listed) == 5
     addresses = {node["ManagerStatus"]["Addr"] for node in listed if "ManagerStatus" in node}
     assert addresses == {f"{host.address}:2377" for host in (manager, *restored.others)}
-    assert node_id(manager) == read_manifest(restored.archive)["node"]["id"]
+    assert node_id(manager) == restored.manifest["node"]["id"]
 
 
 def test_worker_came_back_with_its_tasks(restored: Loss) -> None:

@@ -123,7 +123,9 @@ def test_the_list_has_every_place_and_the_verification(run, storage):
     found = run("list_backups").stats["quorate_list_backups"]
     copied = [(file.name, file.stat().st_size, "complete") for file in (storage / "archives").glob("swarm_*")]
     listed = [(each["name"], each["size"], each["state"]) for each in found["archives"]]
-    assert listed == [max(copied), *sorted(copied, reverse=True)]
+    newest, *older = sorted(copied, reverse=True)
+    assert listed[0][::2] == (newest[0].removesuffix(".age"), "complete")
+    assert listed[1:] == [newest, *((name, size, "unchecked") for name, size, dummy in older)]
     assert [each["place"] for each in found["points"]] == 2 * [str(storage / "data")] + 2 * ["vault"]
     assert {each["state"] for each in found["points"]} == {"complete"}
     assert [each["verification"] and each["verification"]["copies"] for each in found["points"]] == [

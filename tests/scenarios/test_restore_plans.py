@@ -10,6 +10,7 @@ from pathlib import Path
 
 from conftest import LabFactory
 from helpers.backup import ask, create_service, node_id
+from helpers.encryption import decrypt
 from helpers.restore import give, running_tasks
 from helpers.runner import RunModule, RunPlaybook
 
@@ -36,7 +37,14 @@ def test_a_host_that_replaces_two_nodes_runs_the_services_of_both(
         lab.rm("w1")
         lab.rm("m1")
         fresh = lab.add("m1", address=address)
-        read = module(lab, "m1", "swarm_backup_info", archive=give(archive, fresh), level="raft", read_specs=True)
+        read = module(
+            lab,
+            "m1",
+            "swarm_backup_info",
+            archive=give(decrypt(archive, tmp_path), fresh),
+            level="raft",
+            read_specs=True,
+        )
         assert read["archives"][0]["specs"]["data_environments"] == {
             name: {"PGDATA": f"/data/{name}"} for name in constraints
         }

@@ -38,7 +38,7 @@ def test_a_run_prunes_only_its_own_series_until_it_is_asked_to_prune_all(
         def kept() -> list[str]:
             """The names of the archives, which all three places must agree on."""
             names = sorted(Path(path).name for path in archives(manager))
-            assert sorted(path.name for path in (tmp_path / "copies").glob("swarm_*")) == names
+            assert sorted(path.stem for path in (tmp_path / "copies").glob("swarm_*")) == names
             listed = subprocess.check_output(["restic", "snapshots", "--json"], env={**os.environ, **variables})
             assert sorted(Path(snapshot["paths"][0]).name for snapshot in json.loads(listed)) == names
             return names

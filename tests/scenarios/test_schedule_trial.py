@@ -17,6 +17,7 @@ import pytest
 from conftest import LabFactory
 from helpers.control_host import COMPILED, as_ops, heartbeats, install_ansible, start_monitor
 from helpers.releases import unpack_release
+from helpers.watch import BACKUP_PASSWORD
 
 from quorate_lab import Host
 from quorate_lab.process import wait_until
@@ -48,7 +49,7 @@ def host(lab_factory: LabFactory) -> Host:
     as_ops(host, "mkdir .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cp .ssh/*.pub .ssh/authorized_keys")
     as_ops(host, f"ssh-keyscan {host.address} > .ssh/known_hosts; echo sesame > vault-password")
     variables = {"ansible_host": host.address, "ansible_python_interpreter": "/usr/bin/python3", "backup_method": "hot"}
-    inventory = {"swarm_managers": {"hosts": {"m1": variables}}}
+    inventory = {"swarm_managers": {"hosts": {"m1": variables}, "vars": {"swarm_backup_password": BACKUP_PASSWORD}}}
     host.run(["tee", "/etc/quorate/inventory.yml"], input=json.dumps(inventory))
     start_monitor(host, "monitor", "kuma")
     return host
@@ -141,7 +142,7 @@ def test_a_job_of_a_project_with_the_inventory_in_a_subdirectory_gets_its_config
     schedule = command(**options, schedule_arguments=["-e", "@own.yml", "-e", "swarm_heartbeat_url="])
     as_ops(host, f"cd project; {schedule}")
     host.run("systemctl start project")
-    assert list(host.disk.glob("home/ops/own/*.tar.gz"))
+    assert list(host.disk.glob("home/ops/own/*.tar.gz.age"))
     as_ops(host, command(**options, schedule_state="absent"))
 
 

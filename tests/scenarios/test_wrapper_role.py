@@ -61,7 +61,7 @@ class WrappingSite:
 
     @property
     def archive(self) -> Path:
-        (archive,) = self.directory.glob("copies/*.tar.gz")
+        (archive,) = self.directory.glob("copies/*.tar.gz.age")
         return archive
 
 

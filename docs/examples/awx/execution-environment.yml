@@ -14,7 +14,7 @@ dependencies:
       - source: ./quorate.swarm
         type: dir
   system:
-    - age # decrypts encrypted archives
+    - age # decrypts archives for recipients
     - rclone # serves a mounted or secondary repository to the nodes
     - restic # data backups
   python_interpreter:

@@ -41,11 +41,12 @@ def _in_directory(directory: Path, inspect: int) -> StoredArchives:
         with contextlib.suppress(FileNotFoundError):  # retention has just removed it
             archive = StoredArchive(name, cluster_of_name(original), time_of_name(original), path.stat().st_size)
             is_inspected = len(found) < inspect and not name.endswith(ENCRYPTED)
-            found.append(_inspected(archive, path) if is_inspected else archive)
+            found.append(inspect_archive(archive, path) if is_inspected else archive)
     return StoredArchives(found, exists=directory.exists())
 
 
-def _inspected(archive: StoredArchive, path: Path) -> StoredArchive:
+def inspect_archive(archive: StoredArchive, path: Path) -> StoredArchive:
+    """Verify the checksums of a plain archive, and add its state and content."""
     if not os.access(path, os.R_OK):
         return dataclasses.replace(archive, problem="This user may not read it.")
     try:

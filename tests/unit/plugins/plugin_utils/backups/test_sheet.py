@@ -91,6 +91,14 @@ def test_the_commands_read_what_outlives_the_controller(tmp_path):
     assert "swarm_archive_on=store -e swarm_backup_directory=/srv/far -e swarm_archive_age_identity=" in runs[-1]
 
 
+def test_the_backup_password_is_named_once_and_only_if_a_destination_has_it(tmp_path):
+    sheet = sheet_of(swarm_copies=["/srv/a", "/srv/b", {"repository": "s3:host/c"}], swarm_backup_password="HIDDEN")
+    variables = pasted(sheet, tmp_path)[0]["all"]["vars"]
+    assert variables["swarm_backup_password"] == "{{ backup_password }}" and "password" not in variables["archives3"]
+    assert sheet.count("backup_password: from swarm_backup_password") == 1 and "HIDDEN" not in sheet
+    assert "backup_password" not in sheet_of(swarm_copies=[{"host": "store", "directory": "/srv", "encrypt": False}])
+
+
 def test_a_remote_main_repository_is_read_before_its_copy(tmp_path):
     main, copy = ({"repository": f"s3:host/{name}", "password": "p"} for name in ("main", "copy"))
     sheet = sheet_of(swarm_data_repository=main, swarm_data_copies=[copy])

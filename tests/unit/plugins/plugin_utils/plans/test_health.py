@@ -393,6 +393,21 @@ FINDINGS: dict[str, tuple[Infos, dict[str, Any], list[tuple[str, str, str]]]] = 
         {"swarm_copies": ["/srv/copies"]},
         [("backup_missing", "error", "blue")],
     ),
+    "an encrypted backup that the password does not open": (
+        healthy(),
+        {
+            "backup_hours": 24,
+            "task_results": found(
+                archive("2026-01-29T23:59:59Z"),
+                {
+                    **archive("2026-01-30T23:00:00Z", good=False, manifest=None),
+                    "path": "/srv/swarm_blue_m1_20260130T230000Z.tar.gz.age",
+                    "error": "wrong_password",
+                },
+            ),
+        },
+        [("backup_missing", "error", "blue")],
+    ),
     "old backup": (
         healthy(),
         {

@@ -22,6 +22,7 @@ REAL_HOSTS = {ROOT / "tests/kernel", ROOT / "tests/lab", ROOT / "tests/scenarios
 #: Every test of these files is marked "slow". Most of them start restic. Unit tests cannot have the mark in their own
 #: files, because "ansible-test units" refuses a mark that it does not know.
 SLOW_FILES = (
+    "action/test_archive_encryption.py",
     "archive/test_hand_made.py",
     "archive/test_lasting_errors.py",
     "archive/test_restic.py",

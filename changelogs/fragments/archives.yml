@@ -12,3 +12,6 @@ minor_changes:
     opens it with ``swarm_backup_password``.
   - backup - moves earlier archives from ``swarm_backup_former_passwords`` to the current password.
   - Plain and encrypted archives in one directory share their retention.
+bugfixes:
+  - With ansible-core 2.22, a destination on another host was written and read on the controller if it followed one on the
+    controller in ``swarm_copies``. Check that each host has its archives, and delete the stray directory on the controller.

@@ -28,7 +28,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies impor
     place_options,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.reencryption import reencrypt
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import move_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import (
+    move_repository,
+    reading_options,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.transit import (
     checksum_of,
@@ -111,12 +114,10 @@ class ActionModule(PrivateAction):
             raise refusal
         if facts := options.pop("sheet_facts", None):
             options["sheet"] = {"text": recovery_sheet(facts, settings)}
+        if shares_password(entry):
+            return self._store_with_shared_password(options, entry, settings, task_vars)
         if not options.get("directory"):
-            is_moved = False
-            if shares_password(entry):
-                options["password"], is_moved = move_repository(entry, settings, is_controller, self._task.check_mode)
-            answer = self._send(options, task_vars)
-            return {**answer, "changed": True} if is_moved else answer
+            return self._send(options, task_vars)
         directory = HostDirectory(self, task_vars, options["directory"])
         new = ""
         if is_encrypted(options) and not options["archive"].endswith(ENCRYPTED) and not stays_on_host:
@@ -133,6 +134,19 @@ class ActionModule(PrivateAction):
         done = reencrypt(directory, answer.get("password_groups", ()), encryption.known_passwords(settings), new=new)
         changed = answer["changed"] or bool(done.moved)
         return {**answer, "changed": changed, "reencrypted": done.moved, "not_reencrypted": done.left}
+
+    def _store_with_shared_password(self, options: Json, entry: Json, settings: Settings, task_vars: t.Any) -> Json:
+        """Store in a repository that has swarm_backup_password. It gets the archive even if it keeps a former one."""
+        if not backup_password(settings):
+            raise missing_password(f"copy {os.path.basename(options['archive'])}")
+        outcome: Json = {}
+        try:
+            if move_repository(entry, settings, check_mode=self._task.check_mode):
+                outcome = {"changed": True}
+        except SwarmError as error:
+            outcome = {"password_problem": str(error)}
+        password = reading_options(entry, settings, runs_on_controller(self, task_vars))["password"]
+        return {**self._send({**options, "password": password}, task_vars), **outcome}
 
     def _entry(self, options: Json, settings: Settings) -> Json:
         """Return the entry of swarm_copies that the task names; empty if it names none."""

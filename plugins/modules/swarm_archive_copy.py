@@ -127,6 +127,11 @@ not_reencrypted:
   returned: with RV(reencrypted)
   type: dict
   version_added: 2.0.0
+password_problem:
+  description: Why a repository that has C(swarm_backup_password) could not be moved from a former password.
+  returned: in that case
+  type: str
+  version_added: 2.0.0
 path: {description: Where the archive is on this host., returned: without a destination, type: str}
 folder:
   description:

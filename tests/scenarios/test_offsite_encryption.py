@@ -42,7 +42,7 @@ class Site:
         return [self.here / "copies", self.lab.host("w1").disk / "srv/copies"]
 
     def run(self, name: str, **variables: Any) -> AnsibleRun:
-        copies = [
+        copies = [  # a host follows the controller, and must not inherit its connection
             str(self.here / "copies"),
             {"host": "w1", "directory": "/srv/copies"},
             {"repository": str(self.here / "restic"), "initialize": True},

@@ -21,6 +21,7 @@ class ArchiveCopyResult:
     # With former passwords, from the action plugin:
     reencrypted: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     not_reencrypted: dict[str, str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: with the causes
+    password_problem: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: of a repository
     # Without a destination, from the action plugin:
     path: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     folder: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)

@@ -45,9 +45,13 @@ def reencrypted_copies(play: Play, host: str) -> dict[str, list[str]]:
 
 
 def password_warnings(play: Play, host: str) -> list[str]:
-    """Name the archives that may still need a former password."""
-    made = _made_copies(play, host)
-    return [to_do(text) for target, copy in made for text in describe_left(target, copy.not_reencrypted or {})]
+    """Name the archives and repositories that may still need a former password."""
+    instructions = []
+    for target, made in _made_copies(play, host):
+        instructions += describe_left(target, made.not_reencrypted or {})
+        if made.password_problem:
+            instructions.append(f"keep the former passwords for the {target}. {made.password_problem}")
+    return list(map(to_do, instructions))
 
 
 def _made_copies(play: Play, host: str) -> t.Iterator[tuple[str, ArchiveCopyResult]]:

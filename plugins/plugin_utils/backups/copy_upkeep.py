@@ -36,7 +36,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 
 @dataclasses.dataclass
 class CopyUpkeep:
-    """What update_copies() has done and found. Each entry is one or more sentences."""
+    """What review_archive_copies() has done and found. Each entry is one or more sentences."""
 
     changes: list[str] = dataclasses.field(default_factory=list)  #: in check mode, those that it would make
     problems: list[str] = dataclasses.field(default_factory=list)  #: why the next backup would fail
@@ -60,7 +60,7 @@ class _ControllerDirectory:
         Directory(self.path).record_same_password(names)
 
 
-def update_copies(settings: Settings, *, check_mode: bool) -> CopyUpkeep:
+def review_archive_copies(settings: Settings, *, check_mode: bool) -> CopyUpkeep:
     """Move the controller's destinations from former passwords to the current one, and find what is left to do.
 
     The settings are those of a manager. Raises AnsibleError if a variable cannot be read.
@@ -90,11 +90,7 @@ def _update(
     verb = "Would move" if check_mode else "Moved"
     has_former = bool(former_passwords(settings) and backup_password(settings))
     if "directory" not in entry:
-        if (
-            has_former
-            and shares_password(entry)
-            and move_repository(entry, settings, is_controller=True, check_mode=check_mode)[1]
-        ):
+        if has_former and shares_password(entry) and move_repository(entry, settings, check_mode=check_mode):
             result.changes.append(f"{verb} the {destination.target} to the current password.")
         return
     if destination.host != "localhost":

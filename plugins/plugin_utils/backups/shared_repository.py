@@ -18,12 +18,17 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import shares_password
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import parse_copy_entry, source_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
+    local_path,
+    parse_copy_entry,
+    source_options,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.encryption import known_passwords
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.password_change import change_plain_password
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import (
     PASSWORD,
-    backup_password,
-    missing_password,
+    former_passwords,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
@@ -41,11 +46,14 @@ def reading_options(
     return {**options, "password": _opening_password(options, passwords)}
 
 
-def move_repository(entry: Json, settings: Settings, is_controller: bool, check_mode: bool) -> tuple[str, bool]:
-    """Return the password that opens the repository of an entry, and whether it was moved to the current one."""
-    if not backup_password(settings):
-        raise missing_password("copy the archive")
-    return reading_options(entry, settings, is_controller)["password"], False
+def move_repository(entry: Json, settings: Settings, *, check_mode: bool) -> bool:
+    """Move a repository from a former password to the current one, and return whether it had one. Raises SwarmError."""
+    if not former_passwords(settings):
+        return False
+    place = {key: entry[key] for key in ("repository", "repository_file", "environment") if key in entry}
+    if path := local_path(source_options(entry)):
+        place = {"repository": f"local:{path}"}
+    return change_plain_password(Repository.parse(place, "swarm_copies", settings), check_mode=check_mode)
 
 
 def _require_controller(is_controller: bool, attempted: str) -> None:

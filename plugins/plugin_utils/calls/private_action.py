@@ -16,6 +16,7 @@ from ansible import constants as C
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.host.task_files import ARCHIVE_SECONDS, MODULE_SECONDS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_default_connection
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
     create_temporary_directory,
 )
@@ -34,6 +35,10 @@ class PrivateAction(ActionBase):
     A module arrives on standard input wherever that works, whatever the user's setting. Otherwise it is a file, which
     the module deletes when it starts. If it never starts, a process on the host does that.
     """
+
+    def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> t.Any:
+        keep_default_connection()
+        return super().run(tmp, task_vars)
 
     def _execute_module(self, *args: t.Any, **keywords: t.Any) -> t.Any:
         with self._pipelined_if_safe(keywords["task_vars"]):

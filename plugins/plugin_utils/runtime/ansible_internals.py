@@ -17,6 +17,7 @@ import traceback
 import typing as t
 
 from ansible.errors import AnsibleFileNotFound, AnsibleUndefinedVariable
+from ansible.executor.task_executor import TaskExecutor
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.connection import ConnectionBase
 from ansible.plugins.loader import strategy_loader
@@ -151,6 +152,15 @@ def nonlinear_strategy(plugin: t.Any) -> str:
 
 
 # -- running modules ---------------------------------------------------------------------------------------------------
+
+
+def keep_default_connection() -> None:
+    """Let each later item of this task's loop choose its connection anew. It affects only the process of this task.
+
+    ansible-core 2.22 makes the connection of an item the default of the next (TaskExecutor._run_loop). After an item that
+    is delegated to localhost, one for a host without ansible_connection would run on the controller, and report success.
+    """
+    TaskExecutor._update_task_connection = lambda executor, task=None: None
 
 
 def keep_remote_tmp(plugin: t.Any) -> None:

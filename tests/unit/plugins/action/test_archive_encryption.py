@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import base64
 import importlib
+import os
 import shutil
+import subprocess
 import tempfile
 import textwrap
 from pathlib import Path
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pyrage
 import pytest
@@ -20,10 +23,12 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import places
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.password_record import PasswordRecord, salt_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import encryption, reencryption
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_upkeep import update_copies
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import encryption, reencryption, shared_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_upkeep import review_archive_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.tests.unit import quick_age
+from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
 PLUGINS = "ansible_collections.quorate.swarm.plugins"
 FIXTURES = Path(__file__).parents[2] / "fixtures"
@@ -49,14 +54,14 @@ class Site:
         path.write_bytes(quick_age.encrypt(ARCHIVE.read_bytes(), password))
         return path
 
-    def run(self, name, check=False, **args):
+    def run(self, name, check=False, host="store", **args):
         kind = importlib.import_module(f"{PLUGINS}.action.{name}").ActionModule
         plugin = kind.__new__(kind)
-        task = SimpleNamespace(action=name, args=args, check_mode=check, delegate_to=None, timeout=0, async_val=0)
+        task = SimpleNamespace(action=name, args=args, check_mode=check, delegate_to=host, timeout=0, async_val=0)
         shell = SimpleNamespace(tmpdir=None)
 
         def execute(module_name=name, module_args=None, **more):
-            self.sent.append(module_args)
+            self.sent += [module_args] if host == "store" else []
             module = importlib.import_module(f"{PLUGINS}.modules.{module_name.rpartition('.')[2]}")
             return self._run_module(module.main, check=task.check_mode, **module_args)
 
@@ -64,7 +69,9 @@ class Site:
             _task=task,
             _templar=SimpleNamespace(template=lambda value: value),
             _loader=None,
-            _connection=SimpleNamespace(transport="ssh", _shell=shell, fetch_file=shutil.copy),
+            _connection=SimpleNamespace(
+                transport="ssh", _shell=shell, set_become_plugin=lambda plugin: None, fetch_file=shutil.copy
+            ),
             _execute_module=execute,
             _make_tmp_path=lambda: tempfile.mkdtemp(prefix="ansible-tmp-", dir=self.folder),
             _remove_tmp_path=lambda path: None,
@@ -80,7 +87,7 @@ class Site:
 
     def update(self, *copies, check_mode=False):
         settings = Settings({**self.variables, "swarm_copies": list(copies)}, lambda value: value)
-        return update_copies(settings, check_mode=check_mode)
+        return review_archive_copies(settings, check_mode=check_mode)
 
 
 @pytest.fixture
@@ -185,6 +192,7 @@ def test_earlier_archives_move_to_the_new_password_and_later_nights_try_only_one
 
     for path in (unknown, site.directory / f"{ARCHIVE.name}.age"):
         path.unlink()
+    shutil.rmtree(*site.folder.glob("quorate-swarm-encrypted-*"))  # the next night has another archive
     tried = []
     monkeypatch.setattr(reencryption, "decrypt", lambda *given: tried.append(given) or encryption.decrypt(*given))
     assert (site.store()["reencrypted"], len(tried)) == ([], 1)
@@ -261,3 +269,35 @@ def test_what_would_fail_the_next_backup_is_a_problem(site):
     assert "swarm_backup_password is not set" in found.problems[0] and len(found.to_do) == 1
     found = site.update({"host": "localhost", "directory": str(site.directory), "encrypt": False})
     assert not found.problems and not found.to_do
+
+
+@needs("restic")
+def test_a_repository_without_a_password_stays_with_the_controller_and_follows_a_change(site, monkeypatch):
+    repository = site.folder / "restic"
+    monkeypatch.setenv("RESTIC_CACHE_DIR", str(site.folder / "cache"))
+    copies = [{"repository": str(repository), "initialize": True}]
+    site.variables |= {"swarm_copies": copies, "swarm_backup_password": ""}
+
+    def store(host="localhost"):
+        return site.run("swarm_archive_copy", host=host, archive=str(ARCHIVE), place=0)
+
+    def restic_opens(password):
+        command = ["restic", "--repo", repository, "cat", "config"]
+        return not subprocess.run(command, env={**os.environ, "RESTIC_PASSWORD": password}, check=False).returncode
+
+    assert "swarm_backup_password is not set" in store()["msg"]
+    site.variables |= {"swarm_backup_password": OLD, "swarm_backup_former_passwords": ["of another repository"]}
+    assert "stays on the controller" in store("store")["msg"]
+    created = store()
+    assert created["changed"] and "password_problem" not in created
+    site.variables |= CHANGED
+    assert site.run("swarm_archive_fetch", host="localhost", place=0)["archives"] == [ARCHIVE.name]
+    assert site.update(*copies, check_mode=True).changes
+    with monkeypatch.context() as read_only:
+        read_only.setattr(
+            shared_repository, "change_plain_password", Mock(side_effect=CopyFailed("add a key", "denied"))
+        )
+        kept = store()
+    assert "denied" in kept["password_problem"] and not kept.get("failed")
+    assert store()["changed"]
+    assert (restic_opens(OLD), restic_opens(NEW)) == (False, True)

@@ -46,6 +46,15 @@ def test_the_report_names_the_series_that_were_left_alone() -> None:
     assert "-e swarm_prune_all_series=true" in remedy
 
 
+def test_the_report_ends_with_what_still_needs_a_former_password() -> None:
+    made = {"m1": {"results": [{"not_reencrypted": {"old.age": "no room"}}, {"password_problem": "It is read-only."}]}}
+    task_results = {"copies_taken": {"m1": {"results": [{}, {}]}}, "copies_made": made}
+    asked = play({"m1": GOOD}, task_results=task_results, swarm_copies=["/a", {"repository": "/b"}])
+    directory, repository = copy_archive.report(asked).closing_warnings
+    assert "1 archive in /a on the controller" in directory and directory.endswith("(no room): old.age.")
+    assert repository.endswith("restic repository /b on the controller. It is read-only.")
+
+
 @pytest.mark.parametrize(
     ("info", "copies", "words"),
     [

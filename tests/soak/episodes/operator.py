@@ -192,7 +192,7 @@ def restore(
     if not keep_addresses:
         variables["restore_move_address"] = True
         variables["restore_lost_managers"] = [world.addresses[name] for name in world.managers]
-    cluster = world.swarm().settings["ID"]
+    former = world.swarm().settings
     world.has_quorum = False
     content = replace_for_restore(session, names, keep_addresses=keep_addresses)
     records = _give_up_unsaved(session)
@@ -200,7 +200,9 @@ def restore(
     request = Request("restore", variables, asked=world.services, restores=records, joins=names, moves=moved)
     run = take_backup(session, request, content)
     swarm = world.swarm()
-    session.require(swarm.settings["ID"] == cluster, "the swarm has its former ID")
+    session.require(swarm.settings["ID"] == former["ID"], "the swarm has its former ID")
+    are_new = set(former["JoinTokens"].values()).isdisjoint(swarm.settings["JoinTokens"].values())
+    session.require(are_new, "both join tokens are new")
     specs = {name: service["Spec"] for name, service in swarm.services.items()}
     session.report(promises.archive_is_newest(specs, session.revisions))
     for name, revision in session.revisions.items():

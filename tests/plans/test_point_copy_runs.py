@@ -44,7 +44,9 @@ class Scene:
             return Run(self.site.world, "backup_data", options)
 
     def snapshots(self, name, part):
-        return {file: json.loads(file.read_text()) for file in self.site.controller.glob(f"{name}/{part}/*.json")}
+        """Those in C(points), without the records of stores, or with C(volumes) those in all stores."""
+        found = {file: json.loads(file.read_text()) for file in self.site.controller.glob(f"{name}/{part}*/*.json")}
+        return {file: snapshot for file, snapshot in found.items() if "quorate-swarm-stores-1" not in snapshot["tags"]}
 
     def days(self, name):
         """Those of the points in a repository. Each must be whole."""

@@ -111,8 +111,9 @@ def data_of(site: Site) -> dict[str, dict[str, str]]:
 
 
 def snapshots(site: Site, part: str) -> list[dict[str, Any]]:
-    """Those in the repository C(points) or C(volumes)."""
-    return [json.loads(file.read_text()) for file in site.controller.glob(f"repository/{part}/*.json")]
+    """Those in C(points), without the records of stores, or with C(volumes) those in all stores."""
+    found = (json.loads(file.read_text()) for file in site.controller.glob(f"repository/{part}*/*.json"))
+    return [snapshot for snapshot in found if "quorate-swarm-stores-1" not in snapshot["tags"]]
 
 
 def backup_data(site: Site) -> Case:

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 from ansible_collections.quorate.swarm.tests.unit.tree_listing import comparable
 
 RELEASED = Path(__file__).with_name("fixtures") / "released"
@@ -34,6 +35,11 @@ def unpacked(directory, release="1.0.0", name="repository"):
     value = {"directory": str(directory / name), "password": EXPECTED["password"]}
     # Every copy has the same ID, so a cache would hide what is missing in one of them.
     return Repository.parse({**value, "environment": {"RESTIC_CACHE_DIR": f"{os.devnull}/none"}})
+
+
+def with_password(password="secret", **variables):
+    """The settings of a site with this swarm_backup_password."""
+    return Settings({"swarm_backup_password": password, **variables}, lambda value: value)
 
 
 def as_a_node(repository, address=None):

@@ -67,21 +67,12 @@ def unreadable(part, point_id):
     return mock.patch.object(Restic, "read", failing)
 
 
-def without_tunnel():
-    """Let the simulated nodes write to a directory on the controller directly."""
-    real = Repository.node_options
-    return mock.patch.object(
-        Repository, "node_options", lambda repository: real(repository, repository.address("volumes"))
-    )
-
-
 @remedy(REPOSITORY, "add -e swarm_data_repository=DIRECTORY")
 def no_repository_is_set(user, words):
     with_data(user)
     del user.inventory["swarm_data_repository"]
     refused = back_up(user)
-    with without_tunnel():
-        assert not user.add_options(refused, refused.after(words), DIRECTORY=str(user.controller / "new")).failed
+    assert not user.add_options(refused, refused.after(words), DIRECTORY=str(user.controller / "new")).failed
     assert len(point_ids(user, "new")) == 1
 
 
@@ -89,8 +80,7 @@ def no_repository_is_set(user, words):
 def the_directory_is_new(user, words):
     with_data(user)
     user.inventory["swarm_data_repository"] = str(user.controller / "new")
-    with without_tunnel():
-        assert not user.paste(user.run("remove_points").after(words)).failed
+    assert not user.paste(user.run("remove_points").after(words)).failed
     assert "has 1 recovery point" in user.run("remove_points").output
 
 
@@ -188,7 +178,8 @@ def reads_all_data(user, run):
 
     with verifier(user), mock.patch.object(Restic, "run", recorded):
         assert not run().failed
-    return (user.controller / "repository/volumes", "--read-data-subset=1/1") in commands
+    stores = list(user.controller.glob("repository/volumes*"))
+    return len(stores) > 1 and all((store, "--read-data-subset=1/1") in commands for store in stores)
 
 
 @remedy(COPYING, "Verify the main repository")
@@ -206,7 +197,7 @@ def a_test_restore_has_met_corrupt_data(user, words):
     back_up(user)
     repository = Repository.parse(user.inventory["swarm_data_repository"])
     trial = {"result": "failed", "problem": "ciphertext verification failed"}
-    (explained,) = lost_copies.with_proven_losses(repository, {}, {"trials": [trial]})["trials"]
+    (explained,) = lost_copies.with_proven_losses(repository, {}, {"trials": [trial]}, [])["trials"]
     with verifier(user, "untested", explained["problem"]):
         failed = user.run("verify_backup", verify_backup_data=True)
     assert reads_all_data(user, lambda: user.add_options(failed, failed.after(words)))

@@ -66,6 +66,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores i
     open_stores,
     recorded_stores,
     snapshot_files,
+    store_tags,
     unreadable_files,
 )
 
@@ -321,7 +322,7 @@ class Catalog:
         series = series_of(self.repository.keep)
         count = len(point.snapshots) + unnamed
         point_tags = [POINT_TAG, *tags, f"series={series}", f"contents={contents}", f"snapshots={count}"]
-        point_tags.append(f"size={point.size}")
+        point_tags += [f"size={point.size}", *store_tags(point.snapshots_by_store)]
         (staging / MANIFEST).write_text(json.dumps(encode(point), indent=1), encoding="utf-8")
         names = [MANIFEST]
         if point.archive and archive:

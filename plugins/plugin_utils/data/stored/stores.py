@@ -62,9 +62,13 @@ def for_each[T, U](work: t.Callable[[T], U], items: t.Iterable[T]) -> list[U]:
 
 
 def recorded_stores(of_points: Snapshots) -> list[str]:
-    """Return the hosts' stores that a listing of `points` records."""
-    tags = (tag for snapshot in with_tags(of_points, STORES_TAG) for tag in snapshot["tags"])
-    return sorted(set(filter(is_host_store, (tag.removeprefix("store=") for tag in tags))))
+    """Return the hosts' stores that a listing of `points` records. A point names its own too, in case a record is lost."""
+    tags = {tag for snapshot in of_points for tag in snapshot.get("tags") or ()}
+    return sorted(filter(is_host_store, (tag.removeprefix("store=") for tag in tags)))
+
+
+def store_tags(stores: t.Iterable[str]) -> list[str]:
+    return [f"store={store}" for store in sorted(stores) if is_host_store(store)]
 
 
 def all_stores(repository: Repository, of_points: Snapshots | None = None) -> list[str]:
@@ -72,7 +76,7 @@ def all_stores(repository: Repository, of_points: Snapshots | None = None) -> li
     if of_points is None and repository.local_path:
         return stores_in_directory(Path(repository.local_path))
     if of_points is None:
-        of_points = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT).snapshots("--no-lock", "--tag", STORES_TAG)
+        of_points = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT).snapshots("--no-lock")
     return [VOLUMES, *recorded_stores(of_points)]
 
 
@@ -127,7 +131,7 @@ def open_stores(repository: Repository, stores: t.Collection[str], of_points: Sn
     with open_files(repository, f"open the stores of {repository.label}") as files:
         if unrecorded := sorted(set(wanted).difference(recorded_stores(of_points))):
             _seal_earlier_data(repository, [store for store in unrecorded if exists(files.below(store))])
-            store_note(repository.restic(POINTS), [STORES_TAG, *(f"store={store}" for store in unrecorded)])
+            store_note(repository.restic(POINTS), [STORES_TAG, *store_tags(unrecorded)])
 
         def problem_of(store: str) -> str:
             try:

@@ -6,8 +6,11 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.setup_review import review_setup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import prepare
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
+from ansible_collections.quorate.swarm.tests.unit.released_repository import with_password
 
 HOSTS = {"m1": {}, "w1": {}}
 
@@ -29,21 +32,20 @@ def test_nothing_optional_is_needed_by_default():
 
 
 @pytest.mark.parametrize(
-    ("repository", "programs"),
+    "repository",
     [
-        ("/srv/data", ["rclone", "restic"]),
-        ({"directory": "/srv/data", "password_file": "/missing"}, ["rclone", "restic"]),
-        ('{"directory": "/srv/data", "password": "hunter2"}', ["rclone", "restic"]),
-        ({"repository": "rest:https://me:hunter2@store/", "password_file": "/missing"}, ["restic"]),
-        ({"repository_file": "/missing", "password": "hunter2"}, ["restic"]),
+        "/srv/data",
+        {"directory": "/srv/data", "password_file": "/missing"},
+        '{"directory": "/srv/data", "password": "hunter2"}',
+        {"repository": "rest:https://me:hunter2@store/", "password_file": "/missing"},
+        {"repository_file": "/missing", "password": "hunter2"},
     ],
 )
-def test_data_backups_need_restic_on_every_node_and_on_the_controller(repository, programs):
+def test_data_backups_need_restic_on_every_node_and_on_the_controller(repository):
     plan = prepare.plan(play(HOSTS, swarm_data_repository=repository))
     assert plan.steps == {"m1": ["restic"], "w1": ["restic"]}
-    assert [line.replace(",", "").split()[:4] for line in plan.lines] == [
-        ["The", "controller", "uses", program] for program in programs
-    ]
+    assert plan.lines == ["The controller uses restic for data backups"]
+    assert plan.reviewing == ["m1"]
     assert "hunter2" not in repr(plan)
 
 
@@ -56,10 +58,20 @@ def test_every_host_that_is_not_ready_fails_the_run():
     assert report.failures[1:] == ["w1: no route."]
 
 
+INSTALLED = {"m1": {"changed": False}, "w1": {"changed": False}}
+
+
 def test_an_invalid_secondary_repository_is_named_before_the_first_backup():
-    copies = ["/srv/second", {"repository": "s3:host/bucket", "password": "hunter2", "keep_dayly": 7}]
-    installed = {"m1": {"changed": False}, "w1": {"changed": False}}
-    report = prepare.report(play(HOSTS, swarm_data_copies=copies, task_results={"installed": installed}))
-    (warning,) = (line for line in report.lines if "WARNING" in line)
-    assert "entry 2 of swarm_data_copies" in warning and "keep_dayly" in warning and "hunter2" not in warning
-    assert report.verdict == ["2 of 2 hosts are ready. Nothing had to be installed."]
+    copies = [{"repository": "s3:host/bucket", "password": "hunter2", "keep_dayly": 7}]
+    review = encode(review_setup(with_password(swarm_data_copies=copies), check_mode=False))
+    report = prepare.report(play(HOSTS, task_results={"installed": INSTALLED, "reviewed": {"m1": review}}))
+    (warning,) = report.closing_warnings
+    assert "entry 1 of swarm_data_copies" in warning and "keep_dayly" in warning and "hunter2" not in warning
+    assert (report.verdict, report.failures) == (["2 of 2 hosts are ready. Nothing had to be installed."], [])
+
+
+def test_hosts_with_the_same_credentials_are_named():
+    repository = {"repository": "s3:host/bucket", "node_environment": {"A_KEY": "hunter2"}}
+    report = prepare.report(play(HOSTS, swarm_data_repository=repository, task_results={"installed": INSTALLED}))
+    (warning,) = report.closing_warnings
+    assert "give m1, w1 different credentials" in warning and "hunter2" not in warning

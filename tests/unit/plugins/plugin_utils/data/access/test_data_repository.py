@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, Repository
+from ansible_collections.quorate.swarm.tests.unit.released_repository import with_password
 
 S3 = {"repository": "s3:https://s3.example.org/bucket", "password": "correct horse"}
 
@@ -106,11 +107,11 @@ def test_nodes_get_the_derived_password_only():
     """Stored repositories depend on it. The value is from: openssl kdf -keylen 32 -kdfopt 'pass:correct horse'
     -kdfopt 'salt:quorate.swarm volumes' -kdfopt n:32768 -kdfopt r:8 -kdfopt p:1 SCRYPT
     """
-    environment = {"RESTIC_PASSWORD": "correct horse", "AWS_ACCESS_KEY_ID": 7}
+    environment = {"RESTIC_PASSWORD": "correct horse", "AWS_ACCESS_KEY_ID": 7, "GOGC": 20}
     found = Repository.parse({"repository": "s3:host/bucket", "environment": environment})
-    assert found.node_options() == {
+    assert found.node_options("volumes", "rest:http://tunnel/") == {
         "password": "4bd4fae70f4d998e1a028bb3ab0e08cf7e99b14b3e7051a20288f12efd2917cf",
-        "environment": ["AWS_ACCESS_KEY_ID=7", "RESTIC_REPOSITORY=s3:host/bucket/volumes"],
+        "environment": ["GOGC=20", "RESTIC_REPOSITORY=rest:http://tunnel/"],
         "transfer_timeout": 21600,
         "stall_timeout": 1200,
         "limit_upload": 0,
@@ -118,23 +119,39 @@ def test_nodes_get_the_derived_password_only():
     }
 
 
-def test_a_generated_password_is_private_and_never_replaced(tmp_path):
-    directory = tmp_path / "new"
+def test_no_backup_is_stored_without_a_password_and_none_is_generated(tmp_path):
+    repository = Repository.parse(str(tmp_path / "new"))
     with pytest.raises(Refused, match="has no recovery points"):
-        Repository.parse(str(directory)).restic(POINTS)
-    Repository.parse(str(directory)).create_directory()
-    first = (directory / "password").read_text().strip()
-    Repository.parse(str(directory)).create_directory()
-    assert Repository.parse(str(directory)).password == first and len(first) > 40
-    assert [stat.S_IMODE(path.stat().st_mode) for path in (directory, directory / "password")] == [0o700, 0o600]
+        repository.restic(POINTS)
+    with pytest.raises(Refused, match=r"swarm_backup_password is not set.*ansible-vault encrypt"):
+        repository.require_password()
+
+    repository.create_directory()
+    assert stat.S_IMODE((tmp_path / "new").stat().st_mode) == 0o700 and not list((tmp_path / "new").iterdir())
 
 
-def test_no_password_is_generated_for_existing_points(tmp_path):
+def test_existing_points_need_the_password(tmp_path):
     (tmp_path / "points").mkdir()
-    found = Repository.parse(str(tmp_path))
-    found.create_directory()
-    with pytest.raises(Refused, match="Give the password"):
-        found.restic(POINTS)
+    with pytest.raises(Refused, match="swarm_backup_password is not set. Set it to the password of these backups"):
+        Repository.parse(str(tmp_path)).restic(POINTS)
+
+
+def test_a_repositorys_own_password_counts_instead_of_the_shared_one():
+    settings = with_password("shared\n")
+    assert Repository.parse(S3, settings=settings).password == "correct horse"
+    assert Repository.parse({"repository": S3["repository"]}, settings=settings).password == "shared"
+
+
+def test_a_password_file_must_not_lie_among_the_backups(tmp_path):
+    for name in ("data", "data2"):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "password").write_text("secret")
+    Repository.parse(
+        {"directory": f"{tmp_path}/data", "password_file": f"{tmp_path}/data2/password"}
+    ).require_password()
+    inside = Repository.parse({"directory": f"{tmp_path}/data", "password_file": f"{tmp_path}/data/password"})
+    with pytest.raises(Refused, match="Move that file out"):
+        inside.require_password()
 
 
 OF_CONTROLLER = {"repository": "s3:host/bucket", "password": "p", "environment": {"A_KEY": "mine", "B_TOKEN": "mine"}}
@@ -148,7 +165,7 @@ OF_CONTROLLER = {"repository": "s3:host/bucket", "password": "p", "environment":
     ],
 )
 def test_nodes_with_their_own_access_get_nothing_of_the_controllers(keys, given):
-    assert Repository.parse({**OF_CONTROLLER, **keys}).node_options()["environment"] == given
+    assert Repository.parse({**OF_CONTROLLER, **keys}).node_options("volumes")["environment"] == given
 
 
 @pytest.mark.parametrize(

@@ -17,10 +17,12 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import failure
+from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import directory, tunnel
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.directory import RepositoryFull
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.tunnel import Grant
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 from ansible_collections.quorate.swarm.tests.unit.released_repository import as_a_node, unpacked
 
@@ -39,7 +41,7 @@ class Site:
         self.volumes, self.restic = self.path / VOLUMES, self.repository.restic(VOLUMES)
 
     def tidy(self):
-        return directory.tidy(self.path, lambda: self.restic)
+        return directory.tidy(self.path, lambda store: self.restic)
 
     def files(self, kind=""):
         return {path for path in (self.volumes / kind).rglob("*") if path.is_file()}
@@ -58,7 +60,7 @@ class Site:
 
     def lose_power_while_uploading(self):
         """Leave the record of an upload that has never ended."""
-        script = f"import os, pathlib, sys, {directory.__name__} as d\nwith d.register_upload(pathlib.Path(sys.argv[1])): os._exit(0)"
+        script = f"import os, pathlib, sys, {directory.__name__} as d\nwith d.register_upload(pathlib.Path(sys.argv[1]), 'volumes'): os._exit(0)"
         environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
         subprocess.run([sys.executable, "-c", script, self.path], env=environment, check=True)
 
@@ -93,9 +95,9 @@ def fill(site, *, leaving=0):
 
 def test_a_sound_repository_is_left_alone_without_starting_restic(site):
     before = site.files()
-    with directory.register_upload(site.path):
+    with directory.register_upload(site.path, VOLUMES):
         pass
-    assert directory.tidy(site.path, lambda: pytest.fail("restic is not needed")) == []
+    assert directory.tidy(site.path, lambda store: pytest.fail("restic is not needed")) == []
     assert site.files() == before
     assert not list(site.path.glob(".upload-*"))
 
@@ -114,7 +116,7 @@ def test_what_a_full_disk_has_left_is_removed(site):
 
 
 def test_what_a_running_upload_writes_is_not_removed(site):
-    with directory.register_upload(site.path):
+    with directory.register_upload(site.path, VOLUMES):
         growing = [site.leave("data", b""), site.leave("index", b"what was")]
         assert site.tidy() == []
         assert all(path.exists() for path in growing)
@@ -146,11 +148,11 @@ def test_after_a_power_failure_the_next_backup_does_not_rely_on_a_cut_pack(site,
 def test_no_upload_begins_until_the_index_is_rebuilt(site):
     site.leave("data", b"")
 
-    def unavailable():
+    def unavailable(store):
         raise Refused("read the password", "it is missing")
 
     assert "is not finished: Could not read the password" in directory.tidy(site.path, unavailable)[-1]
-    with pytest.raises(Refused, match="its index could not be rebuilt"), directory.register_upload(site.path):
+    with pytest.raises(Refused, match="its index could not be rebuilt"), directory.register_upload(site.path, VOLUMES):
         pass
 
 
@@ -159,10 +161,10 @@ def test_no_upload_begins_until_the_index_is_rebuilt(site):
     [("node", False, False), ("node", True, True), (os.uname().nodename, False, True)],
 )
 def test_only_the_lock_of_a_node_is_removed_after_its_upload(site, hostname, exclusive, stays):
-    with directory.register_upload(site.path):
+    with directory.register_upload(site.path, VOLUMES):
         lock = site.leave("locks", b"what was being written")
     restic = SimpleNamespace(read=lambda command: json.dumps({"hostname": hostname, "exclusive": exclusive}))
-    assert directory.tidy(site.path, lambda: restic) == []
+    assert directory.tidy(site.path, lambda store: restic) == []
     assert lock.exists() is stays
 
 
@@ -171,12 +173,12 @@ def test_a_read_only_directory_with_an_empty_index_file_restores(small, tmp_path
     empty = small.leave("index", b"")
     subprocess.run(["mount", "-o", "remount,ro", small.path.parent], check=True)
 
-    def restore(address):
-        as_a_node(small.repository, address).restore_tree(snapshot, tmp_path / "restored")
+    def restore(options):
+        DataRepository({"repository": None, **options}).restore_tree(snapshot, tmp_path / "restored")
         return {}
 
     assert small.tidy() == []
-    tunnel.download(small.path, LOCAL, restore)
+    tunnel.run_with_grant(small.repository, Grant(VOLUMES), LOCAL, restore)
     assert (tmp_path / "restored/tree/file").read_bytes() == b"first"
     assert empty.exists()
 
@@ -195,19 +197,21 @@ def test_a_backup_is_refused_at_once_on_a_full_disk(small):
     with pytest.raises(RepositoryFull, match=expected):
         directory.require_room(small.path)
     with pytest.raises(RepositoryFull, match=expected):
-        tunnel.upload(small.path, LOCAL, lambda address: pytest.fail("the module has started"))
+        tunnel.run_with_grant(
+            small.repository, Grant(VOLUMES, writes=True), LOCAL, lambda options: pytest.fail("the module has started")
+        )
 
 
 def test_an_upload_that_fills_the_disk_is_ended_and_quotes_rclone(small, tmp_path):
     tree = tree_with(tmp_path, os.urandom(4 * MIB))
     fill(small, leaving=2 * MIB)
 
-    def store(address):
-        as_a_node(small.repository, address).store_tree(tree)
+    def store(options):
+        DataRepository({"repository": None, **options}).store_tree(tree)
         pytest.fail("restic has stored it")
 
     with pytest.raises(RepositoryFull, match=r"its disk is full .* rclone logged: data/.*(space left|disk space)"):
-        tunnel.upload(small.path, LOCAL, store)
+        tunnel.run_with_grant(small.repository, Grant(VOLUMES, writes=True), LOCAL, store)
 
 
 def test_data_is_removed_with_no_byte_free(small, tmp_path):
@@ -248,7 +252,7 @@ def test_another_full_disk_is_not_blamed_on_the_repository_and_the_reserve_comes
 
 def test_the_packs_of_an_upload_are_synced_with_their_directories(site, monkeypatch):
     synced = set()
-    with directory.register_upload(site.path):
+    with directory.register_upload(site.path, VOLUMES):
         pack = site.leave("data", b"what was being written")
         monkeypatch.setattr(os, "fsync", lambda descriptor: synced.add(os.fstat(descriptor).st_ino))
     assert {pack.stat().st_ino, pack.parent.stat().st_ino} <= synced
@@ -258,9 +262,9 @@ def test_a_lock_that_cannot_be_read_stays(site):
     def read(command):
         raise failure("cat", 1, "input/output error")
 
-    with directory.register_upload(site.path):
+    with directory.register_upload(site.path, VOLUMES):
         lock = site.leave("locks", b"what was being written")
-    assert directory.tidy(site.path, lambda: SimpleNamespace(read=read)) == [] and lock.exists()
+    assert directory.tidy(site.path, lambda store: SimpleNamespace(read=read)) == [] and lock.exists()
 
 
 def test_the_reserve_on_a_large_disk_has_room_for_two_packs(tmp_path, monkeypatch):
@@ -278,8 +282,8 @@ def test_the_reserve_is_given_up_before_the_disk_is_entirely_full(small):
 
 def test_a_lock_from_before_the_failed_upload_stays(site):
     restic = SimpleNamespace(read=lambda command: b'{"exclusive": false, "hostname": "another-host"}')
-    with directory.register_upload(site.path):
+    with directory.register_upload(site.path, VOLUMES):
         lock = site.leave("locks", b"what was being written")
     os.utime(lock, (0, 0))
-    directory.tidy(site.path, lambda: restic)
+    directory.tidy(site.path, lambda store: restic)
     assert lock.exists()

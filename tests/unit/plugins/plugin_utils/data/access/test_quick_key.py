@@ -1,28 +1,37 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The second key of a repository with a generated password. Real restic is the judge."""
+"""The key without stretching. Real restic is the judge."""
 
 from __future__ import annotations
 
 import json
 import os
-import secrets
 import subprocess
+import tarfile
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import quick_key
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import restic_format
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
-from ansible_collections.quorate.swarm.tests.unit.released_repository import RELEASED, as_a_node
+from ansible_collections.quorate.swarm.tests.unit.released_repository import RELEASED, as_a_node, with_password
 
 pytestmark = needs("restic")
 #: Both parts of an empty repository, each with restic's key and version 1 of the quick key.
 FIXTURE = RELEASED.with_name("quick-key-1.tar.gz")
 PARTS = (POINTS, VOLUMES)
+with tarfile.open(FIXTURE) as archive:
+    PASSWORD = (
+        archive.extractfile(next(name for name in archive.getnames() if name.endswith("password")))
+        .read()
+        .decode()
+        .strip()
+    )
 
 
 def keys_of(path, *, quick):
@@ -36,9 +45,9 @@ def current_key(restic):
     return key["id"]
 
 
-def back_up(value, check_mode=False):
-    """Do what each backup does first."""
-    repository = Repository.parse(value)
+def back_up(value, password=None, check_mode=False):
+    """Do what each backup does first. By default, the password is that of the fixture."""
+    repository = Repository.parse(value, settings=with_password(password or PASSWORD))
     Catalog(repository).prepare(check_mode=check_mode)
     return repository
 
@@ -71,24 +80,48 @@ def earlier(stored):
     return stored
 
 
-def test_a_new_directory_gets_a_second_key_which_controller_and_nodes_use(tmp_path):
-    repository = back_up(str(tmp_path / "new"))
-    assert len(keys_of(repository.location, quick=False)) == 2
+def test_a_new_directory_opens_without_stretching_and_points_also_with_the_password(tmp_path):
+    repository = back_up(str(tmp_path / "new"), "chosen by the user")
+
+    (stretched,) = keys_of(repository.location, quick=False)
     of_points, of_volumes = keys_of(repository.location, quick=True)
     assert of_points.name.startswith(current_key(repository.restic(POINTS)))
     assert of_volumes.name.startswith(current_key(repository.restic(VOLUMES)))
-    assert f"RESTIC_KEY_HINT={of_volumes.name}" in repository.node_options("rest:http://127.0.0.1/")["environment"]
+    assert stretched.name.startswith(current_key(plain_restic(tmp_path / "new/points", "chosen by the user")))
+
+
+def plain_restic(path, password):
+    return ResticProgram({**os.environ, "RESTIC_REPOSITORY": str(path), "RESTIC_PASSWORD": password}, timeout=60)
+
+
+def test_the_password_itself_opens_no_quick_key(tmp_path):
+    """It may be guessed, so an attack must have to stretch it. restic key passwd then ends its use too."""
+    repository = back_up(str(tmp_path), "chosen by the user")
+    for file in keys_of(tmp_path, quick=False):
+        file.unlink()
+
+    for part in PARTS:
+        with pytest.raises(CopyFailed, match="wrong password"):
+            current_key(plain_restic(repository.address(part), "chosen by the user"))
 
 
 def test_a_backup_adds_it_to_an_existing_directory_once_and_keeps_the_key_of_restic(earlier):
     own = keys_of(earlier, quick=False)
     back_up(str(earlier), check_mode=True)
     assert not keys_of(earlier, quick=True)
-    recorded = keys_of(unpack_fixture(earlier.with_name("recorded")), quick=True)
+    dummy, recorded = keys_of(unpack_fixture(earlier.with_name("recorded")), quick=True).values()
+
     for dummy in range(2):
         back_up(str(earlier))
-        assert list(keys_of(earlier, quick=True).values()) == list(recorded.values())
+        of_points, of_volumes = keys_of(earlier, quick=True).values()
+        assert of_volumes == recorded != of_points
         assert keys_of(earlier, quick=False) == own
+
+
+def test_the_quick_keys_of_release_1_5_0_are_used(stored):
+    repository = Repository.parse(str(stored))
+    for part, key in zip(PARTS, keys_of(stored, quick=True), strict=True):
+        assert key.name.startswith(current_key(repository.restic(part)))
 
 
 def test_plain_restic_gets_the_same_master_key_from_both(stored):
@@ -105,42 +138,18 @@ def test_plain_restic_gets_the_same_master_key_from_both(stored):
     assert len(masters) == 1
 
 
-@pytest.mark.parametrize("key", ["password", "password_file"])
-def test_a_given_password_gets_none_even_if_it_looks_generated(earlier, key):
-    given = {"password": (earlier / "password").read_text().strip(), "password_file": str(earlier / "password")}
-    back_up({"directory": str(earlier), key: given[key]})
-    assert not keys_of(earlier, quick=True)
-
-
-def test_a_password_that_the_user_wrote_into_the_directory_gets_none(tmp_path):
-    (tmp_path / "password").write_text("correct-horse-battery-staple-of-43-letters1\n")
-    back_up(str(tmp_path))
-    assert (len(keys_of(tmp_path, quick=False)), keys_of(tmp_path, quick=True)) == (2, {})
-
-
-def test_every_generated_password_is_recognised(tmp_path, monkeypatch):
-    added = []
-    monkeypatch.setattr(f"{Repository.__module__}.add_quick_key", lambda *arguments: added.append(arguments))
-    monkeypatch.setattr(Repository, "node_password", "derived")
-    for last_byte in range(256):
-        monkeypatch.setattr(secrets, "token_bytes", lambda size, byte=last_byte: bytes([byte]) * size)
-        repository = Repository.parse(str(tmp_path / str(last_byte)))
-        repository.create_directory()
-        repository.add_quick_keys()
-    assert len(added) == 256 * len(PARTS)
-
-
-def test_a_secondary_repository_with_the_same_password_inherits_neither_key_nor_hint(stored, tmp_path):
+def test_a_secondary_repository_with_the_same_password_has_its_own_keys(stored, tmp_path):
     main = Repository.parse(str(stored))
-    secondary = back_up({"directory": str(tmp_path / "secondary"), "password": main.password})
-    secondary.restic_with_source(main, main.address(VOLUMES), {}).run(["copy", "--no-lock"])
-    (own,) = Path(secondary.address(VOLUMES), "keys").iterdir()
-    assert not keys_of(secondary.location, quick=True)
-    assert own.name.startswith(current_key(secondary.restic(VOLUMES)))
+    secondary = back_up(str(tmp_path / "secondary"))
+
+    secondary.restic_with_source(VOLUMES, main, main.address(VOLUMES), {}).run(["copy", "--no-lock"])
+
+    masters = {repository.restic(VOLUMES).read(["cat", "masterkey", "--quiet"]) for repository in (main, secondary)}
+    assert len(masters) == 2
 
 
 def test_a_key_that_restic_rejects_is_not_added(earlier, monkeypatch):
-    monkeypatch.setattr(quick_key, "_encrypt", lambda key, nonce, plaintext: bytes(len(plaintext)))
+    monkeypatch.setattr(restic_format.Key, "encrypt", lambda key, plaintext, nonce: nonce + bytes(len(plaintext) + 16))
     repository = back_up(str(earlier))
     assert not keys_of(earlier, quick=True)
     assert Catalog(repository).listed() == []
@@ -148,6 +157,9 @@ def test_a_key_that_restic_rejects_is_not_added(earlier, monkeypatch):
 
 @pytest.mark.parametrize("content", [None, b"", b'{"kdf": "scrypt", "N": 2'], ids=["deleted", "empty", "cut off"])
 def test_without_it_the_repository_opens_and_the_next_backup_brings_it_back(stored, content):
+    for file in keys_of(stored, quick=True):
+        file.unlink()
+    back_up(str(stored))
     quick = keys_of(stored, quick=True)
     own = keys_of(stored, quick=False)
     for file in quick:

@@ -19,7 +19,11 @@ import urllib.request
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import rest_relay
-from ansible_collections.quorate.swarm.tests.unit.programs import require
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import RestFiles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rest_relay import Offer
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import address_of, serve_repository
+from ansible_collections.quorate.swarm.tests.unit.data_node import files, write
+from ansible_collections.quorate.swarm.tests.unit.programs import needs, require
 
 #: Such a CA has no key usage extension.
 CERTIFICATES = """set -e
@@ -49,8 +53,14 @@ def address(request, tmp_path):
 
 
 def status_of(address, authority):
-    with rest_relay.serve_relay(address, "password", {"RESTIC_CACERT": str(authority)}) as relay:
-        return rest_relay.status_of_config(relay.port, "password")
+    with rest_relay.serve_relay(Offer(RestFiles(address, {"RESTIC_CACERT": str(authority)})), "password") as relay:
+        return status_from(relay, "GET", "/config")
+
+
+def status_from(relay, verb, path, body=None):
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", relay.port)) as connection:
+        connection.request(verb, path, body, {"Authorization": "Basic bm9kZTpwYXNzd29yZA=="})
+        return connection.getresponse().status
 
 
 def test_a_private_ca_is_accepted_with_the_defaults_of_python_3_13(address, tmp_path, monkeypatch):
@@ -96,6 +106,11 @@ def test_a_404_is_passed_on_only_if_a_listing_confirms_it(path, listings, status
     """rclone 1.60 answers 404 for any error, also of a listing (cmd/serve/restic/restic.go)."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
+        server_version = "rclone/v1.60.1"
+
+        def do_HEAD(self):
+            self.send_error(404)
+
         def do_GET(self):
             self.send_response(200 if self.path in listings else 404)
             self.end_headers()
@@ -103,9 +118,30 @@ def test_a_404_is_passed_on_only_if_a_listing_confirms_it(path, listings, status
 
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        with rest_relay.serve_relay(f"rest:http://127.0.0.1:{server.server_port}/", "password", {}) as relay:
-            connection = http.client.HTTPConnection("127.0.0.1", relay.port)
-            with contextlib.closing(connection):
-                connection.request("GET", path, headers={"Authorization": "Basic bm9kZTpwYXNzd29yZA=="})
-                assert connection.getresponse().status == status
+        store = RestFiles(f"rest:http://127.0.0.1:{server.server_port}/", {})
+        with rest_relay.serve_relay(Offer(store), "password") as relay:
+            assert status_from(relay, "GET", path) == status
         server.shutdown()
+
+
+@needs("rclone")
+def test_a_node_only_adds_to_its_store_even_if_the_server_would_allow_more(tmp_path):
+    before = {f"own/snapshots/{PACK}": "yesterday", f"own/locks/{PACK}": "lock", f"other/snapshots/{PACK}": "theirs"}
+    before |= {"own/config": "config", f"own/keys/{PACK}": "key"}
+    write(tmp_path, before)
+    with serve_repository(tmp_path, "word", append_only=False) as server:
+        store = RestFiles(address_of(server.port, "word"), {}).below("own")
+        with rest_relay.serve_relay(Offer(store, is_writable=True), "password") as relay:
+            for path in (f"/snapshots/{PACK}", f"/keys/{PACK}", "/config", f"/../other/snapshots/{PACK}", "/data/"):
+                assert (status_from(relay, "DELETE", path), status_from(relay, "POST", path, "new")) == (403, 403)
+            for path in (f"/keys/{OTHER}", "/?create=true", f"/lent/snapshots/{OTHER}"):
+                assert status_from(relay, "POST", path, "new") == 403
+            for path in (f"/../other/snapshots/{PACK}", f"/%2e%2e/other/snapshots/{PACK}", "/", "/lent/config"):
+                assert status_from(relay, "GET", path) == 404
+            assert files(tmp_path) == before
+
+            assert status_from(relay, "POST", f"/snapshots/{PACK}", "same size") == 200  # as when restic retries
+            assert status_from(relay, "POST", f"/snapshots/{OTHER}", "today") == 200
+            assert status_from(relay, "DELETE", f"/locks/{PACK}") == 200
+    del before[f"own/locks/{PACK}"]
+    assert files(tmp_path) == {**before, f"own/snapshots/{OTHER}": "today"}

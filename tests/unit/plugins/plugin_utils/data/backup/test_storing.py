@@ -53,7 +53,7 @@ def store(repository, day, directory):
 def test_retention_waits_until_a_skipped_point_can_be_read_again(tmp_path, monkeypatch):
     """restic skips a damaged snapshot file, and exits with 0."""
     monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
-    repository = Repository.parse({"directory": str(tmp_path / "data"), "keep_last": 1})
+    repository = Repository.parse({"directory": str(tmp_path / "data"), "password": "secret", "keep_last": 1})
     storing.open_repository(Catalog(repository), [], check_mode=False)
     first = store(repository, 1, tmp_path).point
     (file,) = (tmp_path / "data/points/snapshots").iterdir()
@@ -93,7 +93,7 @@ def test_a_point_with_a_damaged_manifest_never_counts_as_the_last_copy(tmp_path,
         return point_of(dataclasses.replace(copy_of("db", "w1"), lineage="db"))
 
     monkeypatch.setattr(Catalog, "read", read)
-    catalog = Catalog(Repository.parse({"directory": str(tmp_path / "data")}))
+    catalog = Catalog(Repository.parse({"directory": str(tmp_path / "data"), "password": "secret"}))
     sound = SoundPoints(catalog, RepositoryListing(listed, snapshots, []), listed, Judgement())
     assert [each for each in sound.contents if each.is_complete] == [whole, oldest]
     assert oldest not in reads
@@ -115,7 +115,7 @@ def test_a_night_on_which_no_point_can_be_listed_costs_no_kept_copy(tmp_path):
 
 def test_a_manifest_in_a_damaged_pack_does_not_prevent_a_backup(tmp_path, monkeypatch):
     monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
-    repository = Repository.parse({"directory": str(tmp_path / "data")})
+    repository = Repository.parse({"directory": str(tmp_path / "data"), "password": "secret"})
     storing.open_repository(Catalog(repository), [], check_mode=False)
     first = store(repository, 1, tmp_path).point
     for pack in list(tmp_path.glob("data/points/data/*/*")):
@@ -131,7 +131,7 @@ def test_a_manifest_in_a_damaged_pack_does_not_prevent_a_backup(tmp_path, monkey
 
 def test_an_image_with_lost_content_is_not_offered_for_reuse(tmp_path, monkeypatch):
     monkeypatch.setenv("RESTIC_CACHE_DIR", str(tmp_path / "cache"))
-    repository = Repository.parse({"directory": str(tmp_path / "data")})
+    repository = Repository.parse({"directory": str(tmp_path / "data"), "password": "secret"})
     storing.open_repository(Catalog(repository), [], check_mode=False)
     point = dataclasses.replace(point_of(), archive=None, ledger=Ledger(), images=[])
     restic = repository.restic(VOLUMES)

@@ -81,6 +81,6 @@ def test_the_tags_are_those_of_stored_snapshots():
 
 def test_a_snapshot_that_the_repository_does_not_list_once_makes_a_point_incomplete():
     point = point_of(copy_of("a", "w1"), copy_of("b", "w1"), copy_of("c", "w1"))
-    found = catalog.with_full_ids(point, ["a@w1-full", "c@w1-one", "c@w1-two"])
+    found = catalog.with_full_ids(point, {"volumes": ["a@w1-full", "c@w1-one", "c@w1-two"]})
     assert found.snapshots == {"a@w1-full"}
     assert found.failures == [f"The repository does not list the snapshot of volume {name} of w1." for name in "bc"]

@@ -16,12 +16,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import point_of
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
+from ansible_collections.quorate.swarm.tests.unit.released_repository import with_password
 
 pytestmark = needs("restic")
 
 
 def test_a_busy_day_leaves_the_earlier_days(tmp_path):
-    repository = Repository.parse(str(tmp_path / "repository"))
+    repository = Repository.parse(str(tmp_path / "repository"), settings=with_password())
     catalog.Catalog(repository).prepare(check_mode=False)
 
     def back_up(time):

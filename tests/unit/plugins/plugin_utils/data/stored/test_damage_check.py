@@ -46,14 +46,16 @@ def test_a_corrupt_pack_that_a_test_restore_meets_is_recorded(corrupt):
     """The message is that of restic 0.18. Version 0.14, in the next test, names no pack."""
     repository, pack = corrupt
     problem = f"decrypting blob <data/d129be32> from {pack.name[:8]} failed: ciphertext verification failed"
-    (trial,) = with_proven_losses(repository, {}, {"trials": [{"result": "failed", "problem": problem}]})["trials"]
+    (trial,) = with_proven_losses(repository, {}, {"trials": [{"result": "failed", "problem": problem}]}, [VOLUMES])[
+        "trials"
+    ]
     assert DamageCheck(repository).recorded().corrupt_packs == [pack.name]
     assert f"move volumes/data/{pack.parent.name}/{pack.name} out" in trial["problem"]
 
 
 def test_a_corruption_without_a_named_pack_asks_for_a_full_reading(corrupt):
     result = {"trials": [{"result": "failed", "problem": "ignoring error for /file: nonce is invalid"}]}
-    (trial,) = with_proven_losses(corrupt[0], {}, result)["trials"]
+    (trial,) = with_proven_losses(corrupt[0], {}, result, [VOLUMES])["trials"]
     assert trial["problem"].endswith("-e verify_backup_read_parts=1")
 
 
@@ -69,7 +71,9 @@ def test_a_corrupt_pack_is_remembered_until_its_points_are_removed(corrupt, tmp_
     pack.unlink()
     snapshots = [{"snapshot": each["id"]} for each in repository.restic(VOLUMES).snapshots("--no-lock")]
     options = {"snapshots": [*snapshots, {"snapshot": "0" * 64}], "trials": [{"snapshots": [n]} for n in range(3)]}
-    result = with_proven_losses(repository, options, {"trials": [{"result": "untested", "problem": "404"}] * 3})
+    result = with_proven_losses(
+        repository, options, {"trials": [{"result": "untested", "problem": "404"}] * 3}, [VOLUMES]
+    )
     assert [trial["result"] for trial in result["trials"]] == ["failed", "untested", "failed"]
 
     monkeypatch.setenv("PASSWORD", "it's secret")

@@ -97,7 +97,7 @@ def paste(message):
 def _empty(tmp_path_factory):
     directory = tmp_path_factory.mktemp("empty")
     repository = Repository.parse({"directory": str(directory), "password": "secret"})
-    for part, password in ((POINTS, repository.password), (VOLUMES, repository.node_password)):
+    for part, password in ((POINTS, repository.password), (VOLUMES, repository.password_of(VOLUMES))):
         restic = repository.restic(part)
         restic.run(["init"])
         weaken_key(directory / part / "keys", restic.read(["cat", "masterkey", "--quiet", "--no-cache"]), password)
@@ -193,14 +193,14 @@ def test_a_verification_prints_the_cure_for_a_corrupt_index_of_the_volumes(site,
     corrupt(files.index)
     variables = {
         "RESTIC_REPOSITORY": site.repository.address(VOLUMES),
-        "RESTIC_PASSWORD": site.repository.node_password,
+        "RESTIC_PASSWORD": site.repository.password_of(VOLUMES),
     }
     node = ResticProgram({**os.environ, **variables}, timeout=60, options=["--no-cache"])
     with pytest.raises(SwarmError, match="rebuild-index") as raised:
         node.run(["dump", "--no-lock", files.snapshot.name, "/file"])
     options = {"snapshots": [{"snapshot": files.snapshot.name}], "trials": [{"snapshots": [0]}]}
     result = {"trials": [{"result": "untested", "problem": str(raised.value)}]}
-    (trial,) = with_proven_losses(site.repository, options, result)["trials"]
+    (trial,) = with_proven_losses(site.repository, options, result, [VOLUMES])["trials"]
     assert trial["result"] == "untested"
     assert "rebuild-index" in read_next_part(site.repository, 1, site.directory, check_mode=False).problem
     paste(trial["problem"])

@@ -117,7 +117,7 @@ def test_the_printed_command_makes_the_missing_password_and_hides_no_variable(sw
 
     password = paste().stdout.split()[0]
     assert paste().returncode == 1
-    assert password not in (project / "group_vars/all/backup_password.yml").read_text()
+    assert password not in (project / "group_vars/all/password.yml").read_text()
     succeed(swarm, "backup")
     (copy,) = stored(swarm.controller / "copies")
     assert opened(copy, password) == original(swarm, copy)

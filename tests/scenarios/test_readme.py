@@ -17,7 +17,6 @@ README = (DOCS.parent / "README.md").read_text()
 #: The lab host behind each name on the page.
 HOSTS = {"manager1": "m1", "manager2": "m2", "manager3": "m3", "worker1": "w1"}
 NOTE = "/var/lib/docker/volumes/notes/_data/note"
-VAULT_PASSWORD = "of-the-readme\n"
 
 
 def deploy_notes(lab):
@@ -50,7 +49,7 @@ def state_of_the_swarm(lab):
 
 @pytest.mark.timeout(1800)
 def test_back_up_check_rotate_and_restore_and_then_the_volumes(lab_factory, engine):
-    first_commands, back_up, check, rotate, restore, back_up_data = code_blocks(README, "console")
+    first_commands, password, back_up, check, rotate, restore, back_up_data = code_blocks(README, "console")
     hosts, data_settings = code_blocks(README, "ini")
     with lab_factory(managers=3, workers=1, engine=f"{engine}+readme", autolock=True) as lab:
         deploy_notes(lab)
@@ -61,12 +60,13 @@ def test_back_up_check_rotate_and_restore_and_then_the_volumes(lab_factory, engi
         shutil.copytree(Path(collections_path(), "ansible_collections/quorate/swarm"), checkout, symlinks=True)
         (checkout / "inventory").write_text(hosts)
         user.give(user.home)
-        export = back_up.splitlines()[0]
+        export = "\n".join(line for line in (password + back_up).splitlines() if line.startswith("export"))
 
         def type_commands(commands):
-            run_unprivileged(user, f"cd checkout\n{export}\n{commands}", typed=VAULT_PASSWORD)
+            run_unprivileged(user, f"cd checkout\n{export}\n{commands}")
 
-        type_commands(f"{first_commands.splitlines()[0]}\n{back_up}{check}{rotate}")
+        run_unprivileged(user, f"cd checkout\n{first_commands.splitlines()[0]}\n{password}")
+        type_commands(back_up + check + rotate)
         assert lab.host("m1").docker("swarm", "unlock-key", "--quiet") != lab.unlock_key
 
         replace_hosts(lab, user, ["m1", "m2", "m3"])

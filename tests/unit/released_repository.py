@@ -39,7 +39,7 @@ def unpacked(directory, release="1.0.0", name="repository"):
 
 def with_password(password="secret", **variables):
     """The settings of a site with this swarm_backup_password."""
-    return Settings({"swarm_backup_password": password, **variables}, lambda value: value)
+    return Settings({"groups": {"all": []}, "swarm_backup_password": password, **variables}, lambda value: value)
 
 
 def as_a_node(repository, address=None):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep the swarm's state, keys and archives out of the repository, which every node can read."""
+"""Keep the swarm's state, keys and archives out of a host's store, whose copies may be restored on a worker."""
 
 from __future__ import annotations
 

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_upkeep import review_archive_copies
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import copies_of, main_repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.route_trial import repository_exists
@@ -30,7 +31,9 @@ class SetupReview:
 
 def review_setup(settings: Settings, *, check_mode: bool) -> SetupReview:
     """Review every destination of backups. One that fails does not hide the others."""
-    review = SetupReview()
+    archives = review_archive_copies(settings, check_mode=check_mode)
+    review = SetupReview(archives.to_do, archives.changes, changed=bool(archives.changes))
+    problems = archives.problems
     configured = list(_data_repositories(settings))
     usable = [repository for repository in configured if isinstance(repository, Repository)]
     for repository in configured:
@@ -39,9 +42,11 @@ def review_setup(settings: Settings, *, check_mode: bool) -> SetupReview:
                 raise repository
             _review_repository(review, repository, usable, check_mode=check_mode)
         except SwarmError as error:
-            # These are no failures, because a password file may be installed later, and a restore needs only one repository.
-            problems = review.failures if settings.get(FORMER_PASSWORDS) else review.to_do
-            problems.append(f"correct this, or backup_data will fail. {error}")
+            problems.append(str(error))
+    if settings.get(FORMER_PASSWORDS):
+        review.failures += problems
+    else:  # a password file may be installed later, and a restore needs only one destination
+        review.to_do += [f"correct this, or backups will fail. {problem}" for problem in problems]
     return review
 
 

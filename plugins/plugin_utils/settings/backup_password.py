@@ -16,7 +16,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver im
 PASSWORD = "swarm_backup_password"
 FORMER_PASSWORDS = "swarm_backup_former_passwords"
 
-_VAULT = "group_vars/all/backup_password.yml"
+_VAULT = "group_vars/all/password.yml"
 #: Pasting it again replaces no password. Only the value is encrypted, so other playbooks need no vault password.
 _MAKE_PASSWORD = " && ".join(
     [

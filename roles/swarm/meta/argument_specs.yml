@@ -242,18 +242,18 @@ argument_specs:
       swarm_data_repository:
         description:
           - Where recovery points are stored, as a dictionary or as a path with the default retention.
-            A path is a directory on the controller, which the nodes reach through SSH.
-          - A dictionary has one of C(directory), C(repository) and C(repository_file). Its other keys are C(password)
+            A path is a directory on the controller. The nodes reach it, like any backend, through the controller.
+          - A dictionary has one of C(directory), C(repository) and C(repository_file). Its other keys are its own C(password)
             or C(password_file), C(environment), C(initialize), C(timeout), C(stall_timeout) and retention rules such as
             C(keep_daily). Without a rule, all points are kept. Files are read on the controller.
-          - C(node_repository) and C(node_environment) give the nodes their own credentials for a backend.
+          - C(node_repository) and C(node_environment) give each node its own access to a backend.
             C(limit_upload) and C(limit_download) limit each transfer, in KiB/s.
         type: raw
         default: ""
       swarm_data_copies:
         description:
           - Secondary repositories, to which the controller copies each recovery point. Write each like
-            O(swarm_data_repository), with its own password and retention rules, and optionally a C(name).
+            O(swarm_data_repository), with its own retention rules, and optionally a C(name).
         type: list
         elements: raw
         default: []

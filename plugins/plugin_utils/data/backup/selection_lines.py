@@ -24,8 +24,8 @@ def selection_lines(new: NewPoint, point: Point) -> t.Iterator[str]:
     stored = {copy.source for copy in point.copies if copy.is_optional}
     if first := sorted(stored.difference(path.source for path in new.ledger.optional)):
         yield (
-            f"New read-only bind mounts in the backup: {', '.join(first)}. Every node can read the repository. "
-            "To leave out a path with secrets, list it in swarm_disposable_volumes"
+            f"New read-only bind mounts in the backup: {', '.join(first)}. "
+            "To leave out a path, list it in swarm_disposable_volumes"
         )
     known = {data.lineage for data in new.ledger.data}
     for item in new.selection.wanted:

@@ -226,7 +226,7 @@ class TestFailures:
         result = back_up(
             group("bound"), group("copied"), quarantine, private_paths=[f"{tmp_path}/backups/swarm"], check=check
         )
-        assert result["msg"].count("every node can read the repository") == 3 and not result["stored"]
+        assert result["msg"].count("must not get into a host's store") == 3 and not result["stored"]
 
     def test_check_mode_does_nothing(self, back_up, node):
         node.volume("files", a="1")

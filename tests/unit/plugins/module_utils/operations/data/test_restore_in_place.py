@@ -135,7 +135,7 @@ def test_keys_and_unknown_ids_are_refused(scene):
     scene.back_up()
     assert "the repository has no such data" in scene.restore(undo=SECOND)["msg"]
     write(scene.tree, {"swarm-node.key": "secret"})
-    assert "every node can read the repository" in scene.restore()["msg"]
+    assert "must not get into a host's store" in scene.restore()["msg"]
 
 
 @pytest.mark.parametrize("is_mount_point", [False, True])

@@ -27,7 +27,7 @@ from stage import ROOT, stage, tree_files
 RESULTS = BUILD / "long"
 #: The test files of each shard, as patterns for NAME in test_NAME.py. Split one that exceeds 90 test minutes.
 SHARDS = {
-    "lab": "lab long_tests faults soak* dnf docker_sdk secrets killed_runs engine prepare* bad_input typed_input",
+    "lab": "lab long_tests faults soak* dnf docker_sdk secrets killed_runs former_managers engine prepare* bad_input typed_input",
     "backup": "backup* fleet retention_series realistic_backup",
     "copies": "data_copies stateless_swarm offsite*",
     "integration": "core_journeys readme quick_start single_server schedule* awx_* existing_repo wrapper_role module_examples",

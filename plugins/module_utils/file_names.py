@@ -31,3 +31,6 @@ NO_WAL = "an engine would come up active with an empty swarm"
 NETWORK_DATABASE = "network/files/local-kv.db"
 #: Patterns of further databases there, whose damage also crashes an engine at its start.
 ENGINE_DATABASES = ("volumes/metadata.db", "buildkit/*.db")
+
+#: Added to swarm_backup_directory, it names the directory with the archive of the last recovery point.
+POINT_DIRECTORY_SUFFIX = ".recovery-point"

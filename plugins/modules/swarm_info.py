@@ -93,6 +93,10 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  archive_directory:
+    description: Used by the roles to find the archives on a former manager. See RV(held_state).
+    type: path
+    version_added: 2.0.0
 seealso:
   - module: quorate.swarm.swarm_quorum
   - module: quorate.swarm.swarm_node
@@ -596,6 +600,21 @@ engine_error:
   returned: success
   type: str
   sample: "panic: invalid freelist page: 0, page type is unknown<00>"
+held_state:
+  description: Copies of a swarm's state on this host, with O(archive_directory). Null when they cannot be listed.
+  returned: success
+  type: dict
+  version_added: 2.0.0
+  contains:
+    archives:
+      description: The archives that are not encrypted, in that directory and in the one for the last recovery point.
+      type: list
+      elements: dict
+      contains:
+        path: {description: The file., type: str}
+        changed_at: {description: Its ctime in seconds since 1970., type: float}
+        is_of_point: {description: Whether it is in the directory for the last recovery point., type: bool}
+    set_aside: {description: State directories of a manager that were set aside., type: list, elements: str}
 unused_states:
   description: Swarm state directories in other usual data roots than the one that the engine uses, with O(gather=errors).
   returned: success
@@ -715,6 +734,7 @@ ARGUMENTS: dict[str, t.Any] = {
         "default": GATHER,
     },
     "await_nodes": {"type": "list", "elements": "str"},
+    "archive_directory": {"type": "path"},
     "await_settled": {"type": "bool", "default": True},
     "unstartable_services": {"type": "dict", "default": {}},
     "await_services": {"type": "list", "elements": "str", "default": []},

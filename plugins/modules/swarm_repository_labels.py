@@ -12,7 +12,7 @@ version_added: 1.3.0
 description:
   - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - Adds labels to the swarm, by which a later backup tells a vanished repository from one that never existed.
-  - It runs on a manager. If the swarm cannot be changed, it warns and succeeds.
+  - It runs on a manager. If the swarm cannot be changed, it warns and succeeds, unless O(required) is set.
 extends_documentation_fragment:
   - quorate.swarm.docker
   - quorate.swarm.attributes
@@ -22,6 +22,11 @@ options:
     type: list
     elements: str
     required: true
+  required:
+    description: Fail if the swarm cannot be changed.
+    type: bool
+    default: false
+    version_added: 2.0.0
 """
 
 EXAMPLES = r"""
@@ -35,13 +40,20 @@ error: {description: "Kind of the error, such as V(refused).", returned: failure
 error_details: {description: Facts about the error., returned: failure, type: dict}
 """
 
+import typing as t
+
 from ..module_utils.argspec import DOCKER
 from ..module_utils.module import run
 from ..module_utils.operations.data.repository_labels import add_repository_labels
 
+ARGUMENTS: dict[str, t.Any] = {
+    "labels": {"type": "list", "elements": "str", "required": True},
+    "required": {"type": "bool", "default": False},
+}
+
 
 def main() -> None:
-    run(add_repository_labels, {**DOCKER, "labels": {"type": "list", "elements": "str", "required": True}})
+    run(add_repository_labels, {**DOCKER, **ARGUMENTS})
 
 
 if __name__ == "__main__":

@@ -490,6 +490,12 @@ class Run:
             directory = options.get("directory", "/var/backups/quorate-swarm")
             names = sorted(file.name for file in path_on(self.world, host, directory).glob("swarm_*"))
             return encode(ArchiveListing([f"{directory}/{name}" for name in reversed(names)], {}, directory))
+        if name == "swarm_archive_copy" and "directory" in options:
+            target = path_on(self.world, host, options["directory"]) / Path(options["archive"]).name
+            if not options["remote_src"]:
+                target.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(options["archive"], target)
+            return {"changed": True, "checksum": hashlib.sha256(target.read_bytes()).hexdigest()}
         if name in ("swarm_archive_fetch", "swarm_archive_copy"):
             path, checksum = options["archive"], ""  # all hosts see the files of the test
             if path.endswith("/latest"):
@@ -535,6 +541,9 @@ class Run:
 
     def _answer(self, name: str, options: Json, host: str, check: bool) -> Json:
         """A simulated module."""
+        if name == "file" and options.get("state") == "absent" and path_on(self.world, host, options["path"]).is_file():
+            path_on(self.world, host, options["path"]).unlink()
+            return {"changed": True}
         if name == "file":  # what the tasks of an operator leave on a host
             path_on(self.world, host, options["path"]).mkdir(parents=True, exist_ok=True)
             return {"changed": True}

@@ -86,6 +86,7 @@ VALUES: dict[str, tuple[Any, Any]] = {
     "rebalance_services": (["web"], ["*"]),
     "rejoin_manager_even_if_healthy": (True, False),
     "remove_node_allow_stranded": (True, False),
+    "remove_node_archives_only": (True, False),
     "remove_node_drain": (False, True),
     "remove_node_force": (True, False),
     "remove_node_move_data": (True, False),

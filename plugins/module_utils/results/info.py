@@ -375,6 +375,21 @@ class SymptomsInfo:
 
 
 @dataclasses.dataclass(frozen=True)
+class HeldArchive:
+    path: str
+    changed_at: float  #: the file's ctime, in seconds since 1970
+    is_of_point: bool = False  #: whether it is the archive of the last recovery point
+
+
+@dataclasses.dataclass(frozen=True)
+class HeldState:
+    """The copies of a swarm's state on a host that can be read without a password."""
+
+    archives: list[HeldArchive] = dataclasses.field(default_factory=list)
+    set_aside: list[str] = dataclasses.field(default_factory=list)  #: former state directories of a manager
+
+
+@dataclasses.dataclass(frozen=True)
 class SwarmInfo:
     """The facts of one host. A field is None if it was not gathered or could not be read."""
 
@@ -413,4 +428,5 @@ class SwarmInfo:
     symptoms: SymptomsInfo | None = None
     engine_setup: EngineSetup | None = None
     engine_uses: dict[str, EngineUse] | None = None
+    held_state: HeldState | None = None
     changed: bool = False

@@ -103,6 +103,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     unlock_keys.check_age,
     backups.check_replaced_swarm,
     backups.check_archives,
+    backups.check_workers,
     expectations.check_expectations,
 )
 

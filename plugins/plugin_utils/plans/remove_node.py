@@ -21,9 +21,15 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.data_ad
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.observation import Observation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.phases import add_application_check
 from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.stopped_data import require_no_stopped_data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import removal_label
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan import MovePlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import node_changes
+from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.archive_handover import (
+    Handover,
+    plan_handover,
+    report_handover,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.steps import FinishPlan, NodeUpdate, delegated_info
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.wording import short_name
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import swarms
@@ -64,6 +70,8 @@ class RemovalPlan(Plan):
     shared_volumes: list[str] = dataclasses.field(default_factory=list)
     engine_is_down: bool = False
     pending_intent: str = ""  #: to be confirmed after the role's checks
+    labels: list[str] = dataclasses.field(default_factory=list)  #: by which the swarm remembers the removal
+    handover: Handover = dataclasses.field(default_factory=Handover)
 
 
 @PLANNER.phase(required=["__remove_node_info"])
@@ -75,8 +83,9 @@ def plan(play: Play) -> RemovalPlan:
 @PLANNER.phase(required=["__remove_node_info"])
 def move_request(play: Play) -> MoveRequest:
     """Request that all data is moved off the node, if the swarm still lists the node."""
-    node = _find_node(play.infos, play.options_for(RemoveNodeOptions).node)[1]
-    return MoveRequest(nodes=[node.id] if node else [])
+    options = play.options_for(RemoveNodeOptions)
+    node = _find_node(play.infos, options.node)[1]
+    return MoveRequest(nodes=[node.id] if node and not options.archives_only else [])
 
 
 @PLANNER.phase(required=["__remove_node_info", "__swarm_moves"])
@@ -97,10 +106,15 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
     cluster_id, node = _find_node(infos, options.node)
     node_id = node.id if node else infos.get(options.node, HostInfo()).node_id
     host = _host_of_node(infos, node_id)
+    if options.archives_only:
+        return _only_archives(play, node, host or options.node, cluster_id)
     if not node and not host:
         _require_gone(play, options.node)
         unknown = f"No swarm of this play has a node {options.node}"
+        handover = plan_handover(play, options.node, "")  # an earlier removal may have ended before this step
         return RemovalPlan(
+            handover=handover,
+            pending_intent=handover.intent,
             lines=[detail(unknown), *_possibly_meant(infos)],
             verdict=[f"{unknown}, so nothing was removed."],
             through=play.hosts[0],  # Ansible resolves delegate_to even for skipped tasks
@@ -147,8 +161,36 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
         result.lines.append(
             f"{host}: standalone containers ({names}) will stay on the host and lose their overlay networks"
         )
-    result.pending_intent = _intent(result, infos)
+    hosts = _names_of_removed(play, node, host, cluster_id)
+    result.labels = [removal_label(known, play.now) for known in sorted({*hosts, node.hostname if node else ""} - {""})]
+    result.handover = plan_handover(play, next(iter(hosts), ""), cluster_id)
+    if result.demote and not (hosts and infos.get(hosts[0], HostInfo()).facts.held_state):
+        result.handover.left.append(f"erase the disk of {name}, which may still have the swarm's state and archives")
+    result.pending_intent = f"{_intent(result, infos)} {result.handover.intent}".rstrip()
     return result
+
+
+def _only_archives(play: Play, node: Node | None, host: str, cluster_id: str) -> RemovalPlan:
+    attempted = f"move the archives of {host}"
+    info = play.infos.get(host, HostInfo())
+    if node and node.manager:
+        raise Refused(attempted, "it is a manager, which keeps its archives", "Name a worker")
+    if not info.facts.held_state:
+        cause = "it is not a host of this run" if host not in play.infos else f"they cannot be listed ({info.why})"
+        raise Refused(attempted, cause, "Name an inventory host that answers")
+    handover = plan_handover(play, host, cluster_id)
+    verdict = [] if handover.moves else [f"{host} has no archive that can be moved."]
+    return RemovalPlan(through=play.hosts[0], handover=handover, pending_intent=handover.intent, verdict=verdict)
+
+
+def _names_of_removed(play: Play, node: Node | None, host: str, cluster_id: str) -> list[str]:
+    """The inventory names that the node has or may have, the most certain one first."""
+    if host or not node:
+        return [host]
+    wanted = play.options_for(RemoveNodeOptions).node
+    strangers = {name: info for name, info in play.infos.items() if info.cluster_id in ("", cluster_id)}
+    matched = swarms.hosts_of(strangers, [node]).get(node.id, "")
+    return [name for name in dict.fromkeys([wanted, matched]) if name in play.groups.get("all", play.hosts)]
 
 
 @PLANNER.phase(required=["__remove_node_plan"])
@@ -157,7 +199,7 @@ def confirmation(play: Play) -> Plan:
     return Plan(intent=play.required("plan", RemovalPlan).pending_intent)
 
 
-@PLANNER.phase(required=["__remove_node_plan", "__remove_node_demoted", "__swarm_now"])
+@PLANNER.phase(required=["__remove_node_plan", "__remove_node_labelled", "__remove_node_demoted", "__swarm_now"])
 def finish(play: Play) -> FinishPlan:
     """Remove the node if its host has left. Otherwise restore its role and availability."""
     planned = play.required("plan", RemovalPlan)
@@ -165,24 +207,34 @@ def finish(play: Play) -> FinishPlan:
     force = play.options_for(RemoveNodeOptions).force
     updates = []
     for node in planned.nodes:
-        if node.id == current_id or play.outcome("demoted", object).cause:
+        if node.id == current_id or _obstacle(play):
             updates.append(node)
         else:
             updates.append(NodeUpdate(node.id, node.name, state="absent", force=force))
     return FinishPlan(host=planned.through, nodes=updates)
 
 
+def _obstacle(play: Play) -> str:
+    """Why the host was not told to leave."""
+    return play.outcome("labelled", object).cause or play.outcome("demoted", object).cause
+
+
 @PLANNER.phase(
-    required=["__remove_node_plan", "__remove_node_demoted", "__remove_node_left", "__swarm_changed", "__swarm_end"]
+    required=[
+        "__remove_node_plan",
+        "__remove_node_labelled",
+        "__remove_node_demoted",
+        "__remove_node_left",
+        "__swarm_changed",
+        "__swarm_end",
+    ]
 )
 def report(play: Play) -> Plan:
     """Report whether the node was removed, and the state of the quorum."""
     planned = play.required("plan", RemovalPlan)
     end = delegated_info(play, "end")
     left = play.outcomes("left", object).get(planned.host)
-    cause = (
-        play.outcome("demoted", object).cause or (left.cause if left else "") or play.outcome("changed", object).cause
-    )
+    cause = _obstacle(play) or (left.cause if left else "") or play.outcome("changed", object).cause
     name = planned.nodes[0].name if planned.nodes else planned.host
     if not cause:
         state = quorum_line(end)
@@ -195,6 +247,12 @@ def report(play: Play) -> Plan:
     is_restored = any((node.id, node.role, node.availability) in before for node in end.nodes)
     outcome = "It has its previous role and availability" if is_restored else "Fix the cause, and run again to resume"
     return Plan(failures=[f"Could not remove {planned.name}: {cause}. {outcome}."])
+
+
+@PLANNER.phase(required=["__remove_node_plan", "__remove_node_taken", "__remove_node_given", "__remove_node_deleted"])
+def archives(play: Play) -> Plan:
+    """Report what has happened to the archives of the host."""
+    return report_handover(play, play.required("plan", RemovalPlan).handover)
 
 
 def _find_node(infos: HostInfos, wanted: str) -> tuple[str, Node | None]:

@@ -5,6 +5,7 @@
       {{ ['nodes', 'disk', 'addresses', 'start', 'errors', 'ports', 'clock', 'applications', 'overlay']
          + (['tasks'] if lookup('quorate.swarm.setting', 'health_managers_drained') | bool else [])
          + __health_subsets.subsets | default([]) }}
+    archive_directory: "{{ lookup('quorate.swarm.setting', 'swarm_backup_directory') }}"
     settle_timeout: "{{ [30, lookup('quorate.swarm.setting', 'health_ask_timeout') | int // 2] | min }}"
   vars:
     __swarm_answer_timeout: "{{ lookup('quorate.swarm.setting', 'health_ask_timeout') }}"

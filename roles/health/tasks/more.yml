@@ -16,6 +16,7 @@
       {{ ['nodes', 'disk', 'addresses', 'start', 'errors', 'ports', 'clock', 'applications', 'overlay']
          + (['tasks'] if lookup('quorate.swarm.setting', 'health_managers_drained') | bool else [])
          + __health_subsets.subsets | default([]) }}
+    archive_directory: "{{ lookup('quorate.swarm.setting', 'swarm_backup_directory') }}"
     await_nodes: "{{ __health_plan.awaited }}"
     settle_timeout: "{{ __health_plan.settle_timeouts[inventory_hostname] }}"
   vars:

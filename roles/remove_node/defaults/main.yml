@@ -5,3 +5,4 @@ remove_node_force: false
 remove_node_allow_stranded: false
 remove_node_drain: true
 remove_node_move_data: false
+remove_node_archives_only: false

@@ -39,3 +39,9 @@ argument_specs:
         type: bool
         default: false
         version_added: 1.1.0
+      remove_node_archives_only:
+        description:
+          - Only move the archives of a former manager to a manager, and leave it in the swarm as a worker.
+        type: bool
+        default: false
+        version_added: 2.0.0

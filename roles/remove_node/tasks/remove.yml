@@ -5,7 +5,7 @@
   register: __remove_node_plan
   run_once: true
 
-- name: Remove the node
+- name: Check the removal
   when: __remove_node_plan.cluster_id | length > 0
   block:
     - name: Check that other nodes can run the tasks
@@ -35,18 +35,32 @@
       changed_when: false
       when: __remove_node_plan.engine_is_down
 
-    - name: Require confirmation
-      quorate.swarm.swarm_plan:
-        operation: remove_node
-        phase: confirmation
-      run_once: true
+- name: Require confirmation
+  quorate.swarm.swarm_plan:
+    operation: remove_node
+    phase: confirmation
+  run_once: true
+  when: __remove_node_plan.pending_intent | length > 0
 
+- name: Remove the node
+  when: __remove_node_plan.cluster_id | length > 0
+  block:
     - name: Drain the node through a manager
       quorate.swarm.swarm_node: *drain
       loop: "{{ __remove_node_plan.drain }}"
       loop_control: *each_node
       delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
+
+    # Before the node is gone, so that a killed run cannot lose it. A successor of that name gets a new data repository.
+    - name: Record the removal in the swarm
+      quorate.swarm.swarm_repository_labels:
+        labels: "{{ __remove_node_plan.labels }}"
+        required: true
+      register: __remove_node_labelled
+      delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
+      run_once: true
+      ignore_errors: true # noqa ignore-errors -- the planner handles failures
 
     - name: Demote the node through another manager
       quorate.swarm.swarm_node:
@@ -60,6 +74,7 @@
       delegate_to: "{{ __remove_node_plan.through | default(inventory_hostname) }}"
       run_once: true
       ignore_errors: true # noqa ignore-errors -- the planner handles failures
+      when: __remove_node_labelled is success and __remove_node_labelled is reachable
 
     - name: Leave the swarm
       quorate.swarm.swarm_member: *leave
@@ -68,7 +83,17 @@
       ignore_errors: true # noqa ignore-errors -- the planner handles failures
       when:
         - inventory_hostname == __remove_node_plan.host
+        - __remove_node_labelled is success and __remove_node_labelled is reachable
         - __remove_node_demoted is success and __remove_node_demoted is reachable
+
+    # It was a member of a raft cluster that still has its quorum, so the other managers have all that it had.
+    - name: Delete the state of the stopped manager
+      ansible.builtin.file:
+        path: "{{ __remove_node_left.quarantine }}"
+        state: absent
+      when:
+        - __remove_node_plan.demote | length > 0
+        - __remove_node_left.quarantine | default('', true) | length > 0
 
     - name: Delete the node from the node list
       ansible.builtin.include_role:
@@ -78,6 +103,16 @@
         __swarm_operation: remove_node
         __swarm_finished_hosts: ["{{ __remove_node_plan.host }}"]
       when: not ansible_check_mode
+
+- name: Move the archives to a manager
+  ansible.builtin.import_tasks: archives.yml
+
+- name: Report the archives
+  quorate.swarm.swarm_plan:
+    operation: remove_node
+    phase: archives
+  run_once: true
+  when: (__remove_node_plan.handover.moves + __remove_node_plan.handover.left) | length > 0
 
 - name: Check the applications
   ansible.builtin.include_role:

@@ -9,6 +9,7 @@ import time
 from unittest import mock
 
 from cases import KEY, RED
+from simulated_site import Site
 from simulated_swarm import FIRST_ROOT_CA, NEW
 
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import startable
@@ -492,3 +493,16 @@ cured_in(
 )
 cured_in(_COMMANDS + "test_a_manager_gets_its_zone", "zone_unknown", QUORUM, "Label each with its zone")
 tested_by("tests/scenarios/test_health.py::test_a_frozen_host_is_rebooted", REPAIR, "To reboot the host with")
+
+
+@cures("archives_on_worker", f"{CHECKS}backups.py", "If it was a manager")
+def the_archives_of_a_demoted_manager_move(user):
+    user.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
+    archive = Site.add_archive(user, "m1")
+    content = archive.read_bytes()
+    stray = user.world.root("w1") / "var/backups/quorate-swarm"
+    stray.parent.mkdir(parents=True, exist_ok=True)
+    archive.parent.rename(stray)
+    assert not user.paste((yield)).failed
+    assert archive.read_bytes() == content
+    assert user.world.state("w1") == "worker"

@@ -16,6 +16,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
     quorum_health,
     tolerance_reasons,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts.held_state import (
+    held_state as real_held_state,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.results import info
 from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup import EngineSetup
 from ansible_collections.quorate.swarm.plugins.module_utils.results.quorum import QuorumResult, QuorumVerdict
@@ -63,7 +66,18 @@ def host_facts(call: Call) -> info.SwarmInfo:
         packages=packages(host["installed"]) if "packages" in gather else None,
         storage=storage_facts(call) if "storage" in gather else None,
         reboot_required=False if "reboot" in gather else None,
+        held_state=held_state(call) if call.options["archive_directory"] else None,
     )
+
+
+def held_state(call: Call) -> info.HeldState:
+    """The real listing of the host's files. A copy on another host is never taken for the same file."""
+    directory = call.path(call.options["archive_directory"])
+    held = real_held_state(str(directory), call.path("/var/lib/docker/swarm"))
+    root = str(call.world.root(call.name))
+    offset = 60 * list(call.world.hosts).index(call.name) if str(directory).startswith(root) else 0
+    archives = [info.HeldArchive(each.path.removeprefix(root), offset, each.is_of_point) for each in held.archives]
+    return info.HeldState(archives, [path.removeprefix(root) for path in held.set_aside])
 
 
 def with_engine(call: Call, facts: info.SwarmInfo) -> info.SwarmInfo:

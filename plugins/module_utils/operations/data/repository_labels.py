@@ -25,6 +25,8 @@ def add_repository_labels(host: Host) -> RepositoryLabelsResult:
                 lambda spec: {**spec, "Labels": {**wanted, **labels_of(spec)}}, attempted=attempted
             )
     except SwarmError as error:
+        if host.params["required"]:
+            raise
         host.warn(f"{error} Until a backup has recorded them, a repository that vanishes is created again.")
         return RepositoryLabelsResult(changed=False)
     return RepositoryLabelsResult(changed=is_lacking)

@@ -41,6 +41,7 @@ from ...results.info import (
     EngineInfo,
     EngineRelease,
     ExternalCA,
+    HeldState,
     ManagerInfo,
     NetworkInfo,
     ObjectInfo,
@@ -161,6 +162,7 @@ def read_subsets(host: Host, found: Survey, gather: t.Container[str], reading: S
         engine_setup=from_engine("engine_setup", lambda: setup_subset(host)),
         engine_uses=from_swarm("engine_setup", lambda: uses_subset(engine)),
         ports=from_host("ports", lambda: ports_subset(host, found)),
+        held_state=attempt(host, lambda: held_subset(host)) if host.params["archive_directory"] else None,
     )
 
 
@@ -235,6 +237,12 @@ def setup_subset(host: Host) -> EngineSetup:
     from .engine_setup import engine_setup
 
     return engine_setup(host)
+
+
+def held_subset(host: Host) -> HeldState:
+    from .held_state import held_state
+
+    return held_state(host.params["archive_directory"], host.state.path)
 
 
 def uses_subset(engine: Engine) -> dict[str, EngineUse]:

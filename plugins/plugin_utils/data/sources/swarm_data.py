@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import qualifies
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.file_names import POINT_DIRECTORY_SUFFIX
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.storage_info import StorageInfo
@@ -38,7 +39,7 @@ PRIVATE = "it has the swarm's state or archives, which the workers must not be a
 
 def point_directory(backup_directory: str) -> str:
     """Where a manager keeps the raft archive of its last recovery point, apart from the archives of backup."""
-    return f"{backup_directory.rstrip('/')}.recovery-point"
+    return backup_directory.rstrip("/") + POINT_DIRECTORY_SUFFIX
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,8 +11,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest imp
     time_of_name,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.health.archives import (
     created_at,
     future_archives,
@@ -58,6 +60,21 @@ def check_replaced_swarm(context: Context) -> Findings:
     )
     is_adopted = newest_archive(context.archives, context.play.now) is not None
     yield Finding("swarm_replaced", "info" if is_adopted else "warning", what, host, remedy=remedy)
+
+
+def check_workers(context: Context) -> Findings:
+    """Find the archives that a demotion has left on a worker."""
+    workers = {node.id for node in context.nodes if node.role == "worker" and not node.manager}
+    for host, info in sorted(context.swarm.infos.items()):
+        archives = info.facts.held_state.archives if info.facts.held_state else []
+        if archives and (info.node_id in workers or (not context.nodes and info.state == "worker")):
+            what = f"this worker has archives with the swarm's secrets: {abridged([archive.path for archive in archives], 3)}"
+            options = as_options({"remove_node_node": host, "remove_node_archives_only": "true"})
+            remedy = (
+                f"If it was a manager, move them to a manager: ansible-playbook quorate.swarm.remove_node {options}. "
+                "Otherwise delete them"
+            )
+            yield Finding("archives_on_worker", "error", what, host, remedy=remedy)
 
 
 def archive_hours(play: Play) -> float:

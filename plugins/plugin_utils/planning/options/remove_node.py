@@ -16,3 +16,4 @@ class RemoveNodeOptions:
     allow_stranded: bool = False
     drain: bool = True
     move_data: bool = False
+    archives_only: bool = False

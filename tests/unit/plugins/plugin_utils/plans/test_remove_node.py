@@ -40,6 +40,8 @@ def test_a_manager_that_can_be_reached_has_to_leave(name: str) -> None:
     assert decided.pop("pending_intent").startswith(
         "m3 will be removed from swarm blue. It will be drained and demoted first. Its host will leave"
     )
+    assert decided.pop("handover")["host"] == "m3"
+    assert len(decided.pop("labels")) == 1
     assert decided == {
         "shared_volumes": [],
         "engine_is_down": False,

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from helpers.backup import archives
 from helpers.encryption import decrypt
-from helpers.restore import identity
+from helpers.restore import identity, with_new_tokens
 from helpers.runner import STATS, AnsibleRun, RunPlaybook
 from helpers.watch import BACKUP_PASSWORD
 
@@ -109,4 +109,4 @@ def test_the_swarm_comes_back_with_the_new_password_alone(site: Site) -> None:
     fresh = site.lab.add("m1", address=manager.address)
     source = {"swarm_archive": f"/srv/copies/{earlier.stem}", "swarm_archive_on": "w1"}
     site.run("restore", **source, restore_host="m1", restore_confirmed=True, swarm_backup_password=NEW_PASSWORD)
-    assert identity(fresh) == before
+    assert identity(fresh) == with_new_tokens(before)

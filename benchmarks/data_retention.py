@@ -24,7 +24,11 @@ from cryptography.hazmat.primitives.poly1305 import Poly1305
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import store_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import (
+    DATA_TAG,
+    SEAL_TAG,
+    SEALING_TAG,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, created_of, tags_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import POINT_TAG, Catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import point_of
@@ -95,8 +99,9 @@ def seconds(bench: Bench, snapshots: int) -> float:
         began = time.monotonic()
         store(dataclasses.replace(repository, keep={"keep_last": 2}), count + 1, directory)
         spent = time.monotonic() - began
-        left = [len(repository.restic(part).snapshots()) for part in (POINTS, VOLUMES, STORE)]
-        if left != [3, 1, PER_POINT]:  # `points` also has the record of the store
+        kinds = {POINTS: POINT_TAG, VOLUMES: SEAL_TAG, STORE: DATA_TAG}
+        left = [len(repository.restic(part).snapshots("--tag", tag)) for part, tag in kinds.items()]
+        if left != [2, 1, PER_POINT]:
             raise RuntimeError(f"{left} snapshots are left")
         del os.environ["RESTIC_CACHE_DIR"]
         return spent

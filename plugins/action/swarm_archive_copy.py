@@ -34,12 +34,12 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repos
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.transit import (
-    checksum_of,
     decrypt_archive,
     encrypt_archive,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import (
     HostDirectory,
+    checksum_of,
     runs_on_controller,
     upload,
 )

@@ -35,7 +35,7 @@ def test_a_backup_uses_the_destination_that_only_another_manager_has(site: Site)
     set_variables(site, "host_vars/m3", swarm_copies=[str(site.controller / "nas")])
     run = site.play("backup", backup_hosts=["m2"], backup_method="hot")
     assert run.status == 0 and "swarm_copies differs between m3 and" in run.output, run.output
-    assert len(list((site.controller / "nas").glob("*.tar.gz"))) == 1
+    assert len(list((site.controller / "nas").glob("*.tar.gz.age"))) == 1
 
 
 def test_each_host_gets_its_own_maintenance_and_workers_follow_the_managers(site: Site) -> None:
@@ -72,7 +72,7 @@ def test_a_play_chooses_a_file_of_variables_for_each_swarm(site: Site) -> None:
     playbook.write_text(json.dumps([{**play, "vars": {"swarm_copies": "{{ places }}"}}]))
     run = site.play(playbook)
     assert run.status == 0, run.output
-    copies = {(file.parent.name, RED in file.name) for file in site.controller.glob("*/*.tar.gz")}
+    copies = {(file.parent.name, RED in file.name) for file in site.controller.glob("*/*.tar.gz.age")}
     assert copies == {("live", True), ("second", True), ("test", False)}
 
 

@@ -107,7 +107,7 @@ def test_a_setting_can_refer_to_the_users_loop_item_and_variables(site):
     task = role_task("include_role", "backup", loop=[{"name": "nas"}], vars={"swarm_copies": copies})
     run = site.play(write_play(site, "m1", tasks=[task], vars={"swarm_copy_plan": "daily"}))
     assert run.status == 0, run.output
-    assert [archive.parent.name for archive in site.controller.glob("*/swarm_*.tar.gz")] == ["nas-daily"]
+    assert [archive.parent.name for archive in site.controller.glob("*/swarm_*.tar.gz.age")] == ["nas-daily"]
 
 
 def test_an_empty_backup_keep_deletes_nothing(site):
@@ -151,7 +151,7 @@ def test_the_settings_of_the_managers_apply_whichever_host_is_first(site, hosts)
     (site.world.folder / "group_vars").mkdir()
     (site.world.folder / "group_vars/swarm_managers.yml").write_text(json.dumps({"swarm_copies": [str(nas)]}))
     run = site.play(write_play(site, hosts, roles=["quorate.swarm.backup"]))
-    assert run.status == 0 and len(list(nas.glob("*.tar.gz"))) == 1, run.output
+    assert run.status == 0 and len(list(nas.glob("*.tar.gz.age"))) == 1, run.output
 
 
 def test_a_playbook_refuses_an_invalid_option_before_any_module(site):

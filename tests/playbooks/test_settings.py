@@ -47,7 +47,7 @@ def test_settings_apply_from_every_source(swarm, source):
     run = swarm.play(write(swarm, "play.yml", [play]), inventory(swarm, given["inventory"]), **given["extra"])
     assert run.status == 0, run.output
     (archive,) = swarm.world.root("m2").glob("srv/old/*")
-    assert (swarm.controller / "copies" / archive.name).exists()
+    assert (swarm.controller / "copies" / f"{archive.name}.age").exists()
     assert [("backup" in path.name) for path in swarm.controller.glob("metrics/*.prom")] == [True]
     assert "[WARNING]" not in run.output, run.output
 

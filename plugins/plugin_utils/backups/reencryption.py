@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest imp
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged, counted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.encryption import decrypt, encrypt
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.transit import checksum_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import checksum_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
     create_temporary_directory,
 )

@@ -13,19 +13,13 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, plain_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.password_record import salt_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
-from ansible_collections.quorate.swarm.plugins.module_utils.host.files import translate_os_errors
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import encryption
+from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import checksum_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
     create_temporary_directory,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import backup_password
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-
-
-def checksum_of(path: Path) -> str:
-    """Return the SHA-256 of a file of the controller. Raises SwarmError."""
-    with translate_os_errors(f"read {path.name}"), path.open("rb") as file:
-        return hashlib.file_digest(file, "sha256").hexdigest()
 
 
 def encrypt_archive(archive: Path, expected: str, settings: Settings) -> Path:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import hashlib
 import os
 import posixpath
 import typing as t
@@ -14,8 +15,8 @@ from pathlib import Path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.shell_output import strip_shell_output
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.module_utils.host.files import translate_os_errors
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.transit import checksum_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import message_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import remove_remote_tmp
@@ -30,6 +31,12 @@ def host_of_task(action: t.Any, task_vars: t.Any) -> str:
 
 def runs_on_controller(action: t.Any, task_vars: t.Any) -> bool:
     return host_of_task(action, task_vars) == "localhost" or action._connection.transport.rpartition(".")[2] == "local"
+
+
+def checksum_of(path: Path) -> str:
+    """Return the SHA-256 of a file of the controller. Raises SwarmError."""
+    with translate_os_errors(f"read {path.name}"), path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()
 
 
 def download(action: t.Any, path: str, checksum: str, folder: Path) -> Path:

@@ -197,8 +197,9 @@ argument_specs:
           - Destinations for each new archive. A path is a directory on the controller with the default
             retention.
           - Any other destination is a dictionary with C(host) and the destination and retention options of
-            M(quorate.swarm.swarm_archive_copy). An archive in a C(directory) is encrypted with C(swarm_backup_password),
-            or for its C(recipients), unless C(encrypt) is false. A restic repository without a password uses that one too.
+            M(quorate.swarm.swarm_archive_copy). An archive in a C(directory) is encrypted with
+            C(swarm_backup_password), or for its C(recipients), unless C(encrypt) is false. A restic repository without
+            a password uses that one too.
         type: list
         elements: raw
         default: []

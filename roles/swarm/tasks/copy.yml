@@ -4,7 +4,9 @@
   quorate.swarm.swarm_archive_fetch:
     archive: "{{ __swarm_copied }}"
     recipients: "{{ __swarm_destination.recipients }}"
-    to: "{{ 'localhost' if __swarm_destination.is_encrypted_by_controller else __swarm_destination.host or inventory_hostname }}"
+    to: >-
+      {{ 'localhost' if __swarm_destination.is_encrypted_by_controller
+         else __swarm_destination.host or inventory_hostname }}
   loop: "{{ __swarm_copy_plan }}"
   loop_control:
     loop_var: __swarm_destination

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 
 import pytest
 from cases import BLUE, KEY, RED, swarm_with_data
@@ -142,3 +143,14 @@ def test_maintain_does_not_restart_a_manager_that_would_get_no_key(site):
     assert run.status == 2
     assert "the manager m3 is in the workers' group" in run.output
     assert "swarm_maintenance" not in modules_of(site, "m3")
+
+
+def test_no_role_sends_an_archive_to_a_host_of_the_workers_group(site):
+    site.world.add_swarm(RED, ["m1", "m2"])
+    archive = shutil.copy(site.add_archive("m1"), site.controller)
+    site.world.hosts["m2"]["group"] = "swarm_workers"
+    path = site.controller / "own.yml"
+    path.write_text(json.dumps([{"hosts": "m2", "gather_facts": False, "roles": ["quorate.swarm.history"]}]))
+    run = site.play(path, swarm_archive=archive)
+    assert "Could not send the archive to m2" in run.output
+    assert "swarm_history" not in modules_of(site, "m2")

@@ -92,3 +92,9 @@ def test_prepare_deletes_only_what_this_collection_has_left(lab, host, playbook)
     assert len(files_with_password(host)) == 2
     assert "removed what killed runs have left" in playbook(lab, "prepare").stdout
     assert [Path(path).name for path in files_with_password(host)] == ["AnsiballZ_ping.py"]
+
+
+def test_modules_are_pipelined_through_a_sudo_that_asks_for_a_password(lab_factory, engine, playbook):
+    with lab_factory(1, 0, engine=f"{engine.partition('+')[0]}+hardened", form_swarm=False) as hardened:
+        play = {"hosts": "m1", "gather_facts": False, "become": True, "tasks": [{"quorate.swarm.swarm_info": {}}]}
+        assert "AnsiballZ_swarm_info" not in playbook(hardened, [play]).stdout

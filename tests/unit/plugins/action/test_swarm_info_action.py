@@ -466,3 +466,26 @@ def test_given_keys_are_tried_although_the_escrow_is_down(site, monkeypatch, nam
     runner = Runner(name, {"escrow_cluster_id": CLUSTER}, dict)
     assert runner.run(task_vars={**site, "swarm_unlock_keys": NEW}) == {"unlock_keys": NEW}
     assert "sealed" in warn.call_args.args[0]
+
+
+@pytest.mark.parametrize(
+    ("groups", "args", "expected"),
+    [
+        ({"swarm_managers": ["m2"], "swarm_workers": ["m2"]}, {}, KEYS),
+        ({"swarm_workers": ["m2"]}, {}, []),
+        ({"swarm_workers": ["m2"]}, {"unlock_keys": NEW}, NEW),
+    ],
+)
+def test_a_host_of_the_workers_group_gets_only_the_keys_that_an_own_task_names(groups, args, expected) -> None:
+    runner = Runner("swarm_unlock", args, lambda options: {"got": options["unlock_keys"]})
+    variables = {"inventory_hostname": "m2", "groups": groups, "swarm_unlock_keys": KEYS}
+    assert runner.run(task_vars=variables)["got"] == expected
+
+
+@pytest.mark.parametrize(("role", "is_sent"), [("worker", True), ("manager", False)])
+def test_no_role_sends_a_manager_token_to_a_host_of_the_workers_group(role, is_sent) -> None:
+    module = Mock(return_value={})
+    runner = Runner("swarm_member", {"state": role, "join_token": "token"}, module)
+    runner._task._role = SimpleNamespace(_role_name="repair", _role_collection="quorate.swarm")
+    result = runner.run(task_vars={"inventory_hostname": "m2", "groups": {"swarm_workers": ["m2"]}})
+    assert (module.called, bool(result.get("failed"))) == (is_sent, not is_sent)

@@ -5,8 +5,8 @@ breaking_changes:
     ``renew_trust``, and change the secrets.
   - A host that is only in the workers' group gets no unlock key from the inventory or the escrow, no archive and no
     manager token. If you have promoted one by hand, move it to the managers' group.
-  - health - a worker with archives that are not encrypted is the error ``archives_on_worker``. To move them off a former
-    manager, run ``remove_node`` with ``remove_node_archives_only=true``.
+  - health - a worker with archives that are not encrypted is the error ``archives_on_worker``. To move them off a
+    former manager, run ``remove_node`` with ``remove_node_archives_only=true``.
 security_fixes:
   - remove_node - move the archives of a removed manager to another manager, and record the removal in the swarm, so
     that the host cannot read the backups of its successor.

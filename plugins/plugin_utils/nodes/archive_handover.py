@@ -32,7 +32,7 @@ class ArchiveMove:
 
 
 @dataclasses.dataclass
-class Handover:
+class ArchiveHandover:
     """What happens to the copies of the swarm's state on one host."""
 
     host: str = ""
@@ -46,10 +46,10 @@ class Handover:
         return f"{_count(self.moves)} will move from {self.host} to {_keepers(self.moves)}."
 
 
-def plan_handover(play: Play, host: str, cluster_id: str) -> Handover:
+def plan_handover(play: Play, host: str, cluster_id: str) -> ArchiveHandover:
     """Give each archive of a host to a manager of the archive's swarm, or else of the host's swarm `cluster_id`."""
     held = _held(play, host)
-    handover = Handover(host)
+    handover = ArchiveHandover(host)
     shared = []
     homeless = []
     for archive in held.archives:
@@ -81,7 +81,7 @@ def plan_handover(play: Play, host: str, cluster_id: str) -> Handover:
     return handover
 
 
-def report_handover(play: Play, handover: Handover) -> Plan:
+def report_handover(play: Play, handover: ArchiveHandover) -> Plan:
     """Report the archives that have moved, and fail for each that is still on the host."""
     report = Plan(closing_warnings=[to_do(text) for text in handover.left])
     if play.check or not handover.moves:

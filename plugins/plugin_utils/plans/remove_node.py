@@ -26,7 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.move_plan imp
 from ansible_collections.quorate.swarm.plugins.plugin_utils.moving.request import MoveRequest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes import node_changes
 from ansible_collections.quorate.swarm.plugins.plugin_utils.nodes.archive_handover import (
-    Handover,
+    ArchiveHandover,
     plan_handover,
     report_handover,
 )
@@ -71,7 +71,7 @@ class RemovalPlan(Plan):
     engine_is_down: bool = False
     pending_intent: str = ""  #: to be confirmed after the role's checks
     labels: list[str] = dataclasses.field(default_factory=list)  #: by which the swarm remembers the removal
-    handover: Handover = dataclasses.field(default_factory=Handover)
+    handover: ArchiveHandover = dataclasses.field(default_factory=ArchiveHandover)
 
 
 @PLANNER.phase(required=["__remove_node_info"])

@@ -110,7 +110,7 @@ def test_it_says_where_each_secret_is():
     sheet = sheet_of(key="uk1:0", swarm_data_repository="/d", swarm_escrow_file="/keys", swarm_secrets_kept_in=kept_in)
     key, password = re.sub(r"\n# +", " ", sheet).split(" - ")[1:]
     assert "the escrow /keys" in key and "Kept in: the safe" in key
-    assert "/d/password" in password and "Kept in: the password manager" in password
+    assert "from swarm_backup_password" in password and "Kept in: the password manager" in password
 
 
 def test_the_inventory_has_the_declarations(tmp_path):

@@ -49,7 +49,8 @@ argument_specs:
       restore_keep_nodes:
         description:
           - Nodes of the backup that stay although the inventory lacks them, or V(all).
-          - Name them by host name, address or node ID. If the inventory lists workers, the other such nodes are removed.
+          - Name them by host name, address or node ID. If the inventory lists workers, the other such nodes are
+            removed.
         type: list
         elements: str
         default: []

@@ -44,7 +44,7 @@ def main() -> None:
         "--against",
         type=Path,
         metavar="PATH",
-        help="the collections path of another build, for outage, used_swarm, small_volumes, data_repeat and data_volumes",
+        help="the collections path of another build, for outage, used_swarm, small_volumes, data_nodes, data_repeat and data_volumes",
     )
     options = parser.parse_args()
     if options.megabytes < 1 or options.files < 10:

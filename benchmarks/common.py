@@ -59,6 +59,8 @@ FIGURES = (
     "data_retention",
     "data_listing",
     "data_copy",
+    "data_nodes",
+    "data_relay",
     "data_move",
     "final_check",
     "maintenance",

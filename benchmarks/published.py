@@ -44,12 +44,14 @@ BASELINES = {
     "alone": "the small service alone",
     "by hand": "`docker node ls && docker service ls`",
     "first copy": "the first transfer",
+    "first night": "the first night",
     "full copy": "copying all files in the pause",
     "gzip -t": "`gzip -t`",
     "loop over ssh": "an SSH loop that drains, upgrades and waits",
     "plain restic": "one restic snapshot of all volumes",
     "play of the two calls": "a play with only the two essential module calls",
     "restart": "a restart of that engine",
+    "restic alone": "restic on the directory itself",
     "restic backup": "`restic backup` of the live volume",
     "restic copy": "`restic copy` of the data alone",
     "restore": "`restore`",
@@ -235,6 +237,15 @@ CLAIMS = (
     ),
     Claim("The same, 100 Mbit/s", "data_copy", "swarm_data_copies", "Mbit"),
     Claim("Next transfer, 1 % changed", "data_copy", "second copy", "changed"),
+    Claim("Upload through the relay to a directory", "data_relay", "relay", "upload"),
+    Claim("Download from a host's own store", "data_relay", "relay", "download"),
+    Claim("Download of another host's copy", "data_relay", "loan", "download"),
+    Claim("A night of 50 nodes on S3, CPU time", "data_relay", "next night", "processor"),
+    Claim("The same, requests", "data_relay", "next night", "requests"),
+    Claim("`backup_data`, 1 node", "data_nodes", THIS_BUILD, "next backup_data, 1"),
+    Claim("`backup_data`, 8 nodes", "data_nodes", THIS_BUILD, "next backup_data, 8"),
+    Claim("`restore`, 1 node", "data_nodes", THIS_BUILD, "restore, 1"),
+    Claim("`restore`, 8 nodes", "data_nodes", THIS_BUILD, "restore, 8"),
     Claim("`move_data`, downtime, 1 GB", "data_move", "move_data", "downtime"),
     Claim("The same by rsync script", "data_move", "rsync script", "downtime"),
     Claim("The same by restic script", "data_move", "restic script", "downtime"),
@@ -305,6 +316,9 @@ METHODS = {
     "data_copy": "The step of `backup_data` with its checks, into an empty repository. The link is restic's own limit, and "
     "the change is in ten places of one file. The checks add a nearly constant time, so a faster disk raises "
     "the ratio.",
+    "data_nodes": "One manager, and a volume of 20 MB on each node. The repository is a directory. The backups are not the first.",
+    "data_relay": "One file of 1 GB, without SSH. The 50 nodes are restic on the controller, each with one small volume; their "
+    "CPU time is included, and that of Ansible is not. The second night also removes the first point.",
     "data_move": "One file of random bytes over 100 Mbit/s. One percent of its pages change during the first pass, and one "
     "at the stop. The rows for growth have no limit on the link. The data fits in the page cache. Memory is "
     "that of the largest Python process, without rsync.",

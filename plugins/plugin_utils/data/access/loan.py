@@ -36,6 +36,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.restic_f
 #: What damaged content raises while it is decrypted and parsed.
 _DAMAGE = (ValueError, TypeError, KeyError, AttributeError, RecursionError)
 _PACKS_PER_INDEX = 200
+#: Bytes. restic writes at most 128 MiB and one blob, and a node's index must not choose what the controller allocates.
+_LARGEST_PACK = 256 << 20
 
 
 class Blob(t.NamedTuple):
@@ -107,7 +109,9 @@ class LendingStore:
                     pack_id = bytes.fromhex(pack["id"]).hex()  # it becomes part of a path
                     for entry in pack["blobs"]:
                         sizes = map(int, (entry["offset"], entry["length"], entry.get("uncompressed_length", 0)))
-                        yield Blob._make((pack_id, *sizes, entry["type"], entry["id"]))
+                        blob = Blob._make((pack_id, *sizes, str(entry["type"]), str(entry["id"])))
+                        if 0 <= blob.offset < blob.end <= _LARGEST_PACK:
+                            yield blob
 
     def _children(self, tree: Blob, sealed: bytes) -> t.Iterator[tuple[str, str]]:
         plaintext = self.key.decrypt(sealed)

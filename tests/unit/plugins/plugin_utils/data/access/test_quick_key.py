@@ -16,10 +16,12 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import restic_format
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import LocalFiles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.password_change import master_key
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
-from ansible_collections.quorate.swarm.tests.unit.released_repository import RELEASED, as_a_node, with_password
+from ansible_collections.quorate.swarm.tests.unit.released_repository import RELEASED, with_password
 
 pytestmark = needs("restic")
 #: Both parts of an empty repository, each with restic's key and version 1 of the quick key.
@@ -171,6 +173,9 @@ def test_without_it_the_repository_opens_and_the_next_backup_brings_it_back(stor
                 file.with_name(name).write_bytes(content)
     repository = Repository.parse(str(stored))
     assert Catalog(repository).listed() == []
-    as_a_node(repository).require_open()
+    lent_with = master_key(repository, LocalFiles(stored / VOLUMES), VOLUMES)
+    assert json.loads(lent_with.to_bytes()) == json.loads(
+        repository.restic(VOLUMES).read(["cat", "masterkey", "--quiet"])
+    )
     back_up(str(stored))
     assert {file: file.read_bytes() for file in (*quick, *own)} == {**quick, **own}

@@ -207,7 +207,7 @@ def test_a_store_that_does_not_open_costs_only_its_host_the_backup(site):
 
 def test_damage_in_a_store_is_found_and_named_with_that_store(site, tmp_path):
     pack = largest_pack(site, "shop")
-    pack.write_bytes(pack.read_bytes()[::-1])
+    pack.write_bytes(b"oops" + pack.read_bytes()[4:])
     read = read_next_part(site.catalog.repository, 1, tmp_path, check_mode=False)
     assert read.is_damaged and f"move {pack.relative_to(site.path)} out" in read.problem
     assert f"-r {site.path / site.copies['shop'].store} rebuild-index" in read.problem

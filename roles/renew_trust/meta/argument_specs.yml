@@ -4,8 +4,8 @@ argument_specs:
     short_description: Rotate the root CA and join tokens
     description:
       - Replaces the raft key of each manager. Then rotates the unlock key of each swarm as
-        P(quorate.swarm.rotate_unlock_key#role) does, and its root CA and both join tokens with M(quorate.swarm.swarm_ca).
-        Verifies the new keys and certificates on every node's disk.
+        P(quorate.swarm.rotate_unlock_key#role) does, and its root CA and both join tokens with
+        M(quorate.swarm.swarm_ca). Verifies the new keys and certificates on every node's disk.
       - Then takes a backup, and lists the archives that contain the old keys.
       - Run it on all managers and workers of a swarm in one play without C(serial).
     options:

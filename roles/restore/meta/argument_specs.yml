@@ -42,8 +42,8 @@ argument_specs:
         default: true
       restore_rotate_join_tokens:
         description:
-          - Replace both join tokens before the manager admits a join. With V(false), the archived tokens are valid, even
-            if they have been revoked since.
+          - Replace both join tokens before the manager admits a join. With V(false), the archived tokens are valid,
+            even if they have been revoked since.
         type: bool
         default: true
       restore_keep_nodes:

@@ -53,7 +53,7 @@ def verify(site, options, monkeypatch, results):
     """`results` has the result of each content that does not pass."""
 
     def trials(call):
-        stored = [json.loads(each.read_text()) for each in site.controller.glob("repository/volumes/*.json")]
+        stored = [json.loads(each.read_text()) for each in site.controller.glob("repository/volumes*/*.json")]
         by_id = {each["id"]: results.get(each["files"].get("content")) for each in stored}
         found = [by_id[call.options["snapshots"][each["snapshots"][0]]["snapshot"]] for each in call.options["trials"]]
         result = DataVerifyResult(not any(found), [TrialResult(each or "checked", each or "") for each in found], [])

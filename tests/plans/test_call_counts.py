@@ -30,7 +30,7 @@ def before_the_first_backup(site):
 
 #: By name: the role, its world, the number of tasks, and the calls of each module on all hosts together.
 EXPECTED = {
-    "prepare": ("prepare", CASES["prepare"], 4, {"requirements": 3}),
+    "prepare": ("prepare", CASES["prepare"], 5, {"requirements": 3}),
     "default backup": ("backup", one_swarm(), 16, {"backup": 1, "info": 6}),
     "hot backup": ("backup", one_swarm(backup_method="hot"), 12, {"backup": 1, "info": 3}),
     "cold backup": ("backup", one_swarm(backup_method="cold"), 16, {"backup": 1, "info": 6}),

@@ -112,7 +112,7 @@ def _shared_credentials(play: Play) -> t.Iterator[str]:
             )
 
 
-@PLANNER.phase(required=["__prepare_installed", "__prepare_routes"], optional=["__prepare_reviewed"])
+@PLANNER.phase(required=["__prepare_installed", "__prepare_reviewed", "__prepare_routes"])
 def report(play: Play) -> Plan:
     """Report what was installed on each host, and fail if a host is not ready."""
     decided = Plan()
@@ -146,7 +146,7 @@ def report(play: Play) -> Plan:
 def _add_reviews(play: Play, decided: Plan) -> None:
     """Report the changes of passwords, and all that must be done before the next backup."""
     steps = list(_shared_credentials(play))
-    for outcome in play.outcomes("reviewed", SetupReview).values() if play.has_result("reviewed") else ():
+    for outcome in play.outcomes("reviewed", SetupReview).values():
         review = outcome.read_as(SetupReview)
         decided.verdict += [f"  {line}" for line in review.lines]
         decided.failures += [f"A password may be unchanged: {failure}" for failure in review.failures]

@@ -227,7 +227,7 @@ def a_large_read_only_path_is_named(user, words):
         )
 
 
-@remedy("plugin_utils/data/backup/selection_lines.py", "To leave out a path with secrets")
+@remedy("plugin_utils/data/backup/selection_lines.py", "To leave out a path")
 def a_read_only_path_is_left_out(user, words):
     with_data(user)
     with bind_mount(user, "/srv/keys", read_only=True, read_only_paths={"/srv/keys": ""}):

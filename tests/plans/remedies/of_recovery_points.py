@@ -46,7 +46,7 @@ VERIFY = "plugin_utils/plans/verify_backup.py"
 tested_by(
     "tests/scenarios/test_prepare_hardened.py::test_following_its_advice_leads_to_a_backup",
     "plugin_utils/data/access/forward.py",
-    "reach the directory",
+    "reach swarm_data_repository",
 )
 
 
@@ -138,7 +138,7 @@ def a_secondary_repository_has_lost_data(user, words):
     with_data(user)
     add_secondary(user)
     back_up(user, 2)
-    next(file for file, snapshot in stored(user, "far/volumes").items() if "original" in snapshot).unlink()
+    next(file for file, snapshot in stored(user, "far/volumes*").items() if "original" in snapshot).unlink()
     assert not user.paste(back_up(user, 1).after("It lacks data")).failed
     assert not back_up(user).failed and point_ids(user, "far") == point_ids(user)
 
@@ -366,3 +366,14 @@ tested_by(
     "plugin_utils/plans/list_backups.py",
     "If those places are lost",
 )
+
+
+@remedy("plugin_utils/data/node_task.py", "Give that copy as swarm_data_repository")
+def a_secondary_repository_cannot_take_the_overwritten_data(user, words):
+    with_data(user)
+    add_secondary(user)
+    back_up(user)
+    request = {"restore_data": "service/queue", "restore_data_in_place": True}
+    assert words in user.run("restore_data", swarm_data_use_copy="far", **request).output
+    user.inventory["swarm_data_repository"] = user.inventory.pop("swarm_data_copies")[0]
+    assert "All checks passed" in user.run("restore_data", **request).output

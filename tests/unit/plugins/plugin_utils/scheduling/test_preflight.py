@@ -76,10 +76,11 @@ def test_a_directory_is_named_and_not_created(tmp_path):
     assert not (tmp_path / "data").exists()
 
 
-def test_only_a_directory_needs_rclone(tmp_path):
+def test_every_backend_but_rest_needs_rclone(tmp_path):
     (tmp_path / "rclone").unlink()
     assert "rclone is not on the PATH" in findings("backup_data", swarm_data_repository="~/data").problem
-    assert not findings("backup_data", swarm_data_repository={"repository": "s3:host/b", "password": "x"}).problem
+    assert "rclone is not" in findings("backup_data", swarm_data_repository={"repository": "s3:host/b"}).problem
+    assert not findings("backup_data", swarm_data_repository={"repository": "rest:https://host/b"}).problem
 
 
 def test_a_string_from_the_command_line_equals_the_typed_value():

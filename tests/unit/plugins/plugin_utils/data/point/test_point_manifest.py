@@ -56,7 +56,7 @@ def test_a_manifest_of_version_2_is_read():
 @pytest.mark.parametrize(
     ("text", "cause"),
     [
-        (json.dumps({**json.loads(STORED), "version": 3}).encode(), "it has version 3"),
+        (json.dumps({**json.loads(STORED), "version": 4}).encode(), "it has version 4"),
         (STORED[:1000], "damaged"),
         (b"[]", "damaged"),
         (STORED.replace(b'"failures"', b'"other"'), "damaged"),

@@ -226,8 +226,11 @@ def test_a_recorded_manifest_with_needs_opens_whole():
     point = Point.parse(stored, "stored")
     assert answers(forecast(ChosenPoint(point, []))) == {"db": RETURNS, "web": RETURNS}
     assert [copy.source for copy in point.copies if not copy.is_optional] == ["db", "/opt/edge"]
+    expected = json.loads(stored)
+    for entry in (*expected["copies"], *expected["images"]):
+        entry["store"] = "volumes"  # the only one before version 3
     for key in ("copies", "images", "ledger", "engines", "engine_uses", "image_origins", "standalone"):
-        assert without_later_fields(encode(point)[key], json.loads(stored)[key]) == json.loads(stored)[key]
+        assert without_later_fields(encode(point)[key], expected[key]) == expected[key]
 
 
 def test_older_data_is_not_given_as_the_reason_why_a_service_will_not_return():

@@ -21,6 +21,7 @@ class Store:
     """A repository and its restic. The recorded run has read part 2 of 3."""
 
     label = "far"
+    local_path = ""
 
     def __init__(self):
         self.records, self.read, self.failing = [RECORD], [], ""

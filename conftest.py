@@ -45,6 +45,7 @@ SLOW_FILES = (
     "data/stored/test_damage_check.py",
     "data/stored/test_host_stores.py",
     "data/stored/test_nightly_check.py",
+    "data/stored/test_released_stores.py",
     "data/test_docker_command.py",
     "data/test_renamed_directories.py",
     "data/test_restic_versions.py",

@@ -27,10 +27,10 @@ EXPECTED = expected_of("1.0.0")
 WHOLE, NARROW = EXPECTED["points"]
 
 
-def unpacked(directory, release="1.0.0", name="repository"):
+def unpacked(directory, release="1.0.0", name="repository", folder="data"):
     """A copy of it in this directory."""
     subprocess.run(
-        ["tar", "-xzf", RELEASED / release / f"data/{name}.tar.gz", "--no-same-owner", "-C", directory], check=True
+        ["tar", "-xzf", RELEASED / release / folder / f"{name}.tar.gz", "--no-same-owner", "-C", directory], check=True
     )
     value = {"directory": str(directory / name), "password": EXPECTED["password"]}
     # Every copy has the same ID, so a cache would hide what is missing in one of them.

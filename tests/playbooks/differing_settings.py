@@ -122,6 +122,7 @@ VALUES: dict[str, tuple[Any, Any]] = {
             {"host": "m3", "directory": "/var/second", "keep_last": 4},
         ],
     ),
+    "swarm_backup_password": ("password-of-staging", "password-of-production"),
     "swarm_data_allow_new_repository": (True, False),
     "swarm_data_bind_mounts": (False, True),
     "swarm_data_copies": ([], [_repository("offsite", "secret-of-offsite", 9)]),
@@ -224,7 +225,7 @@ WITHOUT_VALUE = {
     "It is read together with swarm_heartbeat_url.": "swarm_heartbeat_failure_url",
     "The simulated runs have one vault secret.": "unlock_key_escrow_vault_id",
     "It needs a program that the simulated controller lacks.": """
-        swarm_archive_age_identity swarm_archive_restic swarm_escrow_program
+        swarm_archive_age_identity swarm_archive_restic swarm_backup_former_passwords swarm_escrow_program
     """,
 }
 

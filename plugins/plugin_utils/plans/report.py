@@ -112,7 +112,9 @@ def plan(play: Play) -> ReportPlan:
         has_place = play.for_host(other.host).options_for(ReportOptions).directory
         others[_place(play, [other.host] if has_place else play.hosts)].append(other)
     decided = ReportPlan()
-    for host, directory in list({**swarms, **others}) or [_place(play, play.hosts)]:
+    places = list({**swarms, **others}) or [_place(play, play.hosts)]
+    # The controller comes last: ansible-core 2.22 would keep its connection for the later items of the task's loop.
+    for host, directory in sorted(places, key=lambda place: place[0] == "localhost"):
         page = _page(play, swarms[host, directory], others[host, directory])
         decided.pages.append(PlacedPage(host, directory, page))
         line = f"{page.verdict}. Will write {directory}/quorate-swarm.html on {host}"

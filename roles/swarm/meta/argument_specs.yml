@@ -244,9 +244,9 @@ argument_specs:
         description:
           - Where recovery points are stored, as a dictionary or as a path with the default retention.
             A path is a directory on the controller. The nodes reach it, like any backend, through the controller.
-          - A dictionary has one of C(directory), C(repository) and C(repository_file). Its other keys are its own C(password)
-            or C(password_file), C(environment), C(initialize), C(timeout), C(stall_timeout) and retention rules such as
-            C(keep_daily). Without a rule, all points are kept. Files are read on the controller.
+          - A dictionary has one of C(directory), C(repository) and C(repository_file). Its other keys are its own
+            C(password) or C(password_file), C(environment), C(initialize), C(timeout), C(stall_timeout) and retention
+            rules such as C(keep_daily). Without a rule, all points are kept. Files are read on the controller.
           - C(node_repository) and C(node_environment) give each node its own access to a backend.
             C(limit_upload) and C(limit_download) limit each transfer, in KiB/s.
         type: raw

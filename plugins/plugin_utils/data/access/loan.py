@@ -34,7 +34,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.restic_f
 )
 
 #: What damaged content raises while it is decrypted and parsed.
-_DAMAGE = (ValueError, TypeError, KeyError, AttributeError, RecursionError)
+_DAMAGE = (ValueError, TypeError, KeyError, AttributeError)
 _PACKS_PER_INDEX = 200
 #: Bytes. restic writes at most 128 MiB and one blob, and a node's index must not choose what the controller allocates.
 _LARGEST_PACK = 256 << 20
@@ -114,8 +114,8 @@ class LendingStore:
                             yield blob
 
     def _children(self, tree: Blob, sealed: bytes) -> t.Iterator[tuple[str, str]]:
-        plaintext = self.key.decrypt(sealed)
-        for node in json.loads(restic_format.decompress(plaintext) if tree.uncompressed_length else plaintext)["nodes"]:
+        document = restic_format.parse_document(self.key.decrypt(sealed), is_compressed=bool(tree.uncompressed_length))
+        for node in document["nodes"]:
             if node.get("subtree"):
                 yield "tree", node["subtree"]
             for blob_id in node.get("content") or ():

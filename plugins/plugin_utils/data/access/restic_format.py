@@ -60,7 +60,7 @@ class Key:
     @classmethod
     def parse(cls, text: bytes) -> t.Self:
         """Read what restic cat masterkey prints."""
-        fields = json.loads(text)
+        fields = parse_json(text, {"encrypt": str, "mac": {"k": str, "r": str}}, "a master key")
         return cls(b"".join(map(base64.b64decode, (fields["encrypt"], fields["mac"]["k"], fields["mac"]["r"]))))
 
     def to_bytes(self) -> bytes:
@@ -135,16 +135,18 @@ def new_config(master: Key) -> bytes:
 
 
 def read_document(master: Key, sealed: bytes) -> Json:
-    """Decrypt and parse a snapshot or an index file. Raises ValueError."""
+    """Decrypt and parse a snapshot or an index file. Raises Undecryptable."""
     plaintext = master.decrypt(sealed)
-    return dict(json.loads(decompress(plaintext[1:]) if plaintext.startswith(b"\x02") else plaintext))
+    is_compressed = plaintext.startswith(b"\x02")
+    return parse_document(plaintext[is_compressed:], is_compressed=is_compressed)
 
 
-def decompress(content: bytes) -> bytes:
-    """Undo the compression of a blob or a document, within the limit for restic's replies. Raises ValueError."""
+def parse_document(content: bytes, *, is_compressed: bool) -> Json:
+    """Parse a decrypted tree or file, within the limit for restic's replies. Raises Undecryptable."""
     try:
-        return zstd.ZstdDecompressor().decompress(content, max_length=REPLY_SIZE)
-    except zstd.ZstdError as error:
+        text = zstd.ZstdDecompressor().decompress(content, max_length=REPLY_SIZE) if is_compressed else content
+        return dict(parse_json(text, dict, "a file of the repository", REPLY_SIZE))
+    except (zstd.ZstdError, SwarmError) as error:
         raise Undecryptable from error
 
 

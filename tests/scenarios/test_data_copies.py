@@ -169,7 +169,11 @@ def test_every_kind_of_copy_is_written_from_s3_and_verified(lab_factory, playboo
             tmp_path / "directory",
         )
         sheets = [file.read_text() for top in tops for file in top.glob("RECOVERY-*.txt")]
-        assert sheets == [copies["rest"].restic("points", "dump", "latest", "/RECOVERY.txt").stdout] * 4
+        assert (
+            sheets
+            == [copies["rest"].restic("points", "dump", "--tag=quorate-swarm-point", "latest", "/RECOVERY.txt").stdout]
+            * 4
+        )
 
         del variables["swarm_data_repository"]
         for name in copies:

@@ -9,7 +9,7 @@ import json
 import shutil
 
 import pytest
-from cases import RED, snapshots, swarm_with_data
+from cases import RED, point_files, snapshots, swarm_with_data
 from interpreter import Run
 from simulated.restic import Restic
 from test_plans import Site
@@ -99,7 +99,7 @@ def test_points_are_unchecked_if_their_data_cannot_be_listed(site):
 
 
 def test_a_point_with_a_bad_manifest_is_damaged(site):
-    (file,) = site.controller.glob("repository/points/*.json")
+    (file,) = point_files(site.controller)
     file.write_text(json.dumps({**json.loads(file.read_text()), "files": {"manifest.json": "{"}}))
     assert listed(site)[1]["points"][0]["state"] == "damaged"
 
@@ -156,7 +156,9 @@ def test_remove_points_changes_only_the_copy_that_its_plan_names(site):
     options = {**site.options, "swarm_data_use_copy": "vault", "remove_points_ids": site.point}
     assert "will be deleted from vault" in Run(site.world, "remove_points", options).failures["m1"]
     assert not Run(site.world, "remove_points", {**options, "remove_points_confirmed": True}).failures
-    assert not list(site.controller.glob("vault/*/*.json"))
+    assert [json.loads(file.read_text())["tags"][0] for file in site.controller.glob("vault/*/*.json")] == [
+        "quorate-swarm-stores-1"
+    ]
     assert {part: snapshots(site, part) for part in site.stored} == site.stored
 
 

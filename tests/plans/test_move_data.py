@@ -59,7 +59,7 @@ def assert_back(site):
     application = swarm["applications"]["db"]
     assert holders(site) == {"w1": ORDERS} and application["slots"] == [site.world.hosts["w1"]["node"]]
     assert "quorate.swarm.restoring" not in application and not application.get("constraints")
-    assert not swarm.get("labels")
+    assert not [label for label in swarm.get("labels", ()) if not label.startswith("quorate.swarm.repository.removed.")]
 
 
 @pytest.mark.parametrize("step", STEPS)

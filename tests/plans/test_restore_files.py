@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from cases import DATA, RESTORE, data_of, swarm_with_data
+from cases import DATA, RESTORE, data_of, point_files, swarm_with_data
 from interpreter import Run
 from test_plans import Site
 
@@ -42,7 +42,7 @@ def restored(site):
 
 
 def edit_copy(site, name, **fields):
-    (file,) = site.controller.glob("repository/points/*.json")
+    (file,) = point_files(site.controller)
     snapshot = json.loads(file.read_text())
     manifest = json.loads(snapshot["files"]["manifest.json"])
     next(each for each in manifest["copies"] if each["source"] == name).update(fields)

@@ -13,6 +13,7 @@ import json
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
 
 from simulated.facts import new_key
@@ -114,6 +115,15 @@ def snapshots(site: Site, part: str) -> list[dict[str, Any]]:
     """Those in C(points), without the records of stores, or with C(volumes) those in all stores."""
     found = (json.loads(file.read_text()) for file in site.controller.glob(f"repository/{part}*/*.json"))
     return [snapshot for snapshot in found if "quorate-swarm-stores-1" not in snapshot["tags"]]
+
+
+def point_files(controller: Path, repository: str = "repository") -> list[Path]:
+    """The snapshots of the recovery points."""
+    return [
+        file
+        for file in controller.glob(f"{repository}/points/*.json")
+        if "quorate-swarm-point" in json.loads(file.read_text())["tags"]
+    ]
 
 
 def backup_data(site: Site) -> Case:

@@ -132,7 +132,9 @@ def gather(swarm, name, subsets):
     """The facts of SUBSETS, by name; None for those that were not asked for."""
     engine = Engine(swarm, name)
     state = SimpleNamespace(path=swarm.world.root(name) / "swarm")
-    host = SimpleNamespace(engine=engine, state=state, daemon=SimpleNamespace(systemd=False))
+    host = SimpleNamespace(
+        engine=engine, state=state, daemon=SimpleNamespace(systemd=False), params={"archive_directory": None}
+    )
     nodes = [Node.from_api(each) for each in engine.node_objects()]
     found = SimpleNamespace(state=swarm.world.state(name), nodes=nodes, local=True, health=None)
     others = dict.fromkeys(("node_facts", "engine_facts", "cluster_facts"), lambda *dummy: None)

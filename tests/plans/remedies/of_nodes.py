@@ -287,5 +287,4 @@ no_remedy("what was attempted", "plugin_utils/calls/restic_release.py", "get the
 no_remedy("a cause; the remedy is that of settings/persistence.py", BOOTSTRAP, "would not keep the key")
 no_remedy("a line of the plan", REMOVE, "Will not drain")
 no_remedy("a line of the plan", "plugin_utils/nodes/successor_data.py", "Allowed by")
-no_remedy("a part of a line of the plan", "plugin_utils/plans/prepare.py", "the directory of")
 no_remedy("a line of the report", HISTORY, "matches nothing in this log")

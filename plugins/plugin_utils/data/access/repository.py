@@ -211,6 +211,12 @@ class Repository:
             cause = f"its password_file lies in {self.local_path}, so every copy of that directory can be decrypted"
             raise Refused(attempted, cause, "Move that file out of the directory, and correct password_file")
 
+    def require_points(self) -> None:
+        """Raise Refused for a directory that no backup has used. restic would advise to run restic init."""
+        if self.is_directory and not Path(self.location, POINTS).exists():
+            remedy = f"Correct {self.variable}, or make the first backup: ansible-playbook quorate.swarm.backup_data"
+            raise Refused(f"use {self.variable}", f"{self.location} on the controller has no recovery points", remedy)
+
     def create_directory(self) -> None:
         try:
             Path(self.location).mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -237,10 +243,8 @@ class Repository:
     def password(self) -> str:
         """The password that opens it now. A change adds its key to POINTS last, so it then opens all parts. Raises Refused."""
         candidates = [password for password in (self.given_password, *self.earlier_passwords) if password]
-        if not candidates and not Path(self.location, POINTS).exists():
-            remedy = f"Correct {self.variable}, or make the first backup: ansible-playbook quorate.swarm.backup_data"
-            raise Refused(f"use {self.variable}", f"{self.location} on the controller has no recovery points", remedy)
         if not candidates:
+            self.require_points()
             raise Refused(f"open {self.variable}", f"{PASSWORD} is not set", "Set it to the password of these backups")
         if len(candidates) == 1:
             return candidates[0]

@@ -233,6 +233,7 @@ class Catalog:
 
     def listed(self) -> list[ListedPoint]:
         """The recovery points, newest first, without those in `skipped`."""
+        self.repository.require_points()
         listing = self._points.with_timeout(OPEN_TIMEOUT).listing("--no-lock")
         self.last_listing = listing.snapshots
         listed = listed_points(with_tags(listing.snapshots, POINT_TAG))

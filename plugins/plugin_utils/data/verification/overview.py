@@ -91,6 +91,7 @@ def read_overview(repository: Repository, *, inspect: int, cluster_id: str = "")
     problems: list[str] = []
     try:
         catalog = Catalog(repository)
+        repository.require_points()
         listing = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT).listing("--no-lock")
     except (SwarmError, OSError) as error:
         return RepositoryOverview(repository.label, [], [str(error)])

@@ -33,6 +33,7 @@ SHARDS = {
     "integration": "core_journeys readme quick_start single_server schedule* awx_* existing_repo wrapper_role module_examples",
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause needed_files host_paths data_repository data_streams",
     "data-restore": "restore_data* restore_files data_kinds data_layouts data_location data_placement data_registry released_data",
+    "privacy": "worker_view worker_reach stolen_copy",
     "images": "image_architectures image_logins",
     "data-size": "large_data late_deployment other_content newer_than_point incremental_databases file_systems",
     "data-move": "move_data*",

@@ -106,6 +106,7 @@ VALUES: dict[str, tuple[Any, Any]] = {
     "restore_move_address": (True, False),
     "restore_reissue_certificate": ("never", "auto"),
     "restore_replace_state": (True, False),
+    "restore_rotate_join_tokens": (False, True),
     "restore_rotate_unlock_key": (False, True),
     "restore_worker_timeout": (51, 52),
     "rotate_unlock_key_autolock": ("disabled", "enabled"),
@@ -215,7 +216,7 @@ WITHOUT_VALUE = {
         copy_archive_archive health_restart_hosts history_compared_with
         move_manager_hosts move_manager_lost_managers
         rejoin_manager_host remove_node_node repair_lost_managers repair_second_host
-        restore_at restore_host restore_lost_managers restore_nodes
+        restore_at restore_host restore_keep_nodes restore_lost_managers restore_nodes
         swarm_data_from swarm_data_keep_content swarm_data_points swarm_data_take_backup
     """,
     "A role that includes this one passes it.": """

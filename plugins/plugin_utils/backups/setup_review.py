@@ -92,3 +92,5 @@ def _upgrade_steps(catalog: Catalog) -> t.Iterator[str]:
     )
     if not (repository.is_copy or repository.local_path):
         yield f"replace the credentials for {repository.label} that nodes have had, because they open the whole storage"
+    if not repository.is_copy:
+        yield "run schedule again for each timer. Its trial finds what a night would refuse, such as a worker that verifies"

@@ -16,19 +16,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFa
 from ansible_collections.quorate.swarm.plugins.module_utils.host.disk import sync_directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import KEYS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import RepositoryFiles, exists
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.key_files import keys_opened
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import open_files
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import (
     POINTS,
     VOLUMES,
     Repository,
-    derive_password,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.restic_format import (
-    Key,
     file_name,
-    is_quick_key,
     key_file,
-    open_key_file,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import FORMER_PASSWORDS
 
@@ -76,7 +73,7 @@ def _change(repository: Repository, last: str, stores: t.Callable[[], t.Iterable
     if not earlier:
         return False
     with open_files(repository, f"change the password of {repository.label}") as files:
-        if not _keys_opened(files.below(last), last, earlier):
+        if not keys_opened(files.below(last), last, earlier):
             return False
         if check_mode:
             return True
@@ -88,41 +85,11 @@ def _change(repository: Repository, last: str, stores: t.Callable[[], t.Iterable
     return True
 
 
-def master_key(repository: Repository, files: RepositoryFiles, store: str) -> Key:
-    """Return the key of a store's content. Raises Refused and OSError."""
-    for master in _keys_opened(files, store, [repository.password]).values():
-        return master
-    remedy = "Correct the password, or copy its directory keys back from another copy"
-    raise Refused(f"open {store} in {repository.label}", "the password opens none of its keys", remedy)
-
-
-def _keys_opened(
-    files: RepositoryFiles, part: str, passwords: t.Iterable[str], *, quick: bool = True
-) -> dict[str, Key]:
-    """Return the master key by the name of each key file that one of the user's passwords opens. Raises OSError."""
-    opened = {}
-    for name in files.names(KEYS):
-        content = files.read(f"{KEYS}/{name}")
-        if file_name(content) != name:
-            continue
-        for password in passwords:
-            if part.startswith(VOLUMES):
-                tried = [derive_password(password, part)]
-            elif is_quick_key(content):
-                tried = [password, derive_password(password, part)] if quick else []
-            else:
-                tried = [password]
-            if master := next(filter(None, (open_key_file(content, candidate) for candidate in tried)), None):
-                opened[name] = master
-                break
-    return opened
-
-
 def _add_key(repository: Repository, files: RepositoryFiles, part: str) -> None:
     """Give a part a key with the current password, which stock restic can use, and see restic open it."""
     current = repository.with_password(repository.given_password)
-    if not _keys_opened(files, part, [current.password], quick=False):
-        master = next(iter(_keys_opened(files, part, repository.earlier_passwords).values()), None)
+    if not keys_opened(files, part, [current.password], quick=False):
+        master = next(iter(keys_opened(files, part, repository.earlier_passwords).values()), None)
         if master is None:
             remedy = f"Add its password to {FORMER_PASSWORDS}, or copy its directory keys back from another copy"
             raise Refused(f"change the password of {repository.label}", f"no given password opens {part}", remedy)
@@ -138,7 +105,7 @@ def _prove(repository: Repository, part: str) -> None:
 
 
 def _remove_earlier_keys(repository: Repository, files: RepositoryFiles, part: str) -> None:
-    earlier = _keys_opened(files, part, repository.earlier_passwords)
+    earlier = keys_opened(files, part, repository.earlier_passwords)
     for name in earlier:
         files.remove(f"{KEYS}/{name}")
     if earlier.keys() & files.names(KEYS):

@@ -142,7 +142,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         answer = store.ask(
             self.command, path, {name: self.headers[name] for name in _REQUEST_HEADERS if name in self.headers}
         )
-        # restic would not retry a 404, or would take it for an empty listing.
+        # restic would not retry a 404, or would take it for an empty listing. Only locks come and go.
         if answer.status == 404:
             answer.close()
             if self.command == "DELETE" or (asked["kind"] == LOCKS and asked["id"]) or store.lacks(path):

@@ -13,8 +13,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import SNAPSHOTS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import RepositoryFiles
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.key_files import master_key
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.loan import LendingStore, Loan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.password_change import master_key
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import open_files
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import (

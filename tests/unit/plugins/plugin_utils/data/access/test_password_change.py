@@ -133,8 +133,9 @@ def test_without_a_password_an_old_directory_restores_but_takes_no_backup(old):
 
 def test_prepare_says_what_an_old_directory_needs_and_leaves_it_to_the_backup(old):
     before = sorted(old.rglob("*"))
-    room, password = review_setup(with_password("", swarm_data_repository=str(old)), check_mode=False).to_do
+    room, timers, password = review_setup(with_password("", swarm_data_repository=str(old)), check_mode=False).to_do
     assert "store all data once more" in room and "swarm_backup_password is not set" in password
+    assert "run schedule again" in timers
 
     review = review_setup(with_password(NEW, swarm_data_repository=str(old)), check_mode=False)
     assert review.lines[0].startswith("At the next backup") and not review.changed

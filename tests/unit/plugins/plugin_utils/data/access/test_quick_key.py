@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import restic_format
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import LocalFiles
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.password_change import master_key
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.key_files import master_key
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.programs import needs

@@ -7,7 +7,8 @@ breaking_changes:
   - >-
     backup_data - each host has its own restic repository, so the first backup uploads all data once more. Run
     ``prepare``, which says how much room that needs. Release 1.5.0 cannot read the new points. Scripts that use
-    restic take the ``store`` of a copy from the manifest.
+    restic take the ``store`` of a copy from the manifest, and need ``--tag
+    quorate-swarm-point`` with ``latest``.
   - >-
     swarm_data_repository - the nodes reach every backend through the controller, which needs ``rclone``, and remote
     forwarding in their sshd. Replace the credentials that they have had. To keep direct access, give each host its

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A repository with quick keys: plain restic reads it, and only the store of a host depends on such a key."""
+"""A repository with quick keys: plain restic reads it, and no restore depends on a single key file."""
 
 from __future__ import annotations
 
@@ -34,13 +34,13 @@ def lab(lab_factory):
 def directory(lab, playbook, tmp_path_factory):
     path = tmp_path_factory.mktemp("repository") / "swarm-data"
     playbook(lab, "backup_data", {"swarm_data_repository": str(path)})
-    assert sorted(key.parts[-3].partition("-")[0] for key in quick_keys(path)) == ["points", "volumes", "volumes"]
-    assert len(list(path.glob("*/keys/*"))) == 4
+    assert sorted(key.parts[-3].partition("-")[0] for key in quick_keys(path)) == ["points", *["volumes"] * 4]
+    assert len(list(path.glob("*/keys/*"))) == 6
     return path
 
 
-def quick_keys(directory, part="*"):
-    return [file for file in directory.glob(f"{part}/keys/*") if json.loads(file.read_bytes())["N"] < 1024]
+def quick_keys(directory):
+    return [file for file in directory.glob("*/keys/*") if json.loads(file.read_bytes())["N"] < 1024]
 
 
 def assert_restores(lab, playbook, directory):
@@ -81,10 +81,10 @@ def test_plain_restic_reads_it_with_each_key(lab, directory, version):
 
 
 @pytest.mark.parametrize("fate", ["deleted", "corrupted"])
-def test_a_restore_works_without_the_quick_key_of_points(lab, playbook, directory, tmp_path, fate):
+def test_a_restore_works_without_one_key_of_each_part(lab, playbook, directory, tmp_path, fate):
     copy = tmp_path / "swarm-data"
     execute(["cp", "--archive", str(directory), str(copy)])
-    for key in quick_keys(copy, "points"):
+    for key in {key.parent: key for key in quick_keys(copy)}.values():
         key.unlink()
         if fate == "corrupted":  # rclone lists by name, so the second file is the first that restic tries
             key.write_bytes(b"\0" * 100)

@@ -107,14 +107,16 @@ def test_a_copy_without_the_password_reveals_neither_a_volume_nor_a_secret(site,
 
 
 def test_the_sheets_stock_commands_restore_a_volume_and_an_archive(site, tmp_path):
-    """The first two commands fetch the manifest, which has the values for the others."""
-    commands = re.findall(r"(?m)^# {4}(?!- )(.*)", site.sheet.partition("# Without the collection")[2])
+    """The first line fetches the manifest, which has the values for the others."""
+    commands = re.findall(
+        r"(?m)^# {4}(.*)", site.sheet.partition("# Without the collection")[2].partition("# The stores")[0]
+    )
     env = {"PATH": "/usr/bin:/bin", "HOME": str(tmp_path), **site.bucket.environment}
     env |= {"REPO": site.bucket.repository(), "SECRET": BACKUP_PASSWORD}
-    run_as_new_user("\n".join(["set +x", *commands[:2]]), tmp_path, env)
+    run_as_new_user("\n".join(["set +x", *commands[:1]]), tmp_path, env)
     manifest = json.loads((tmp_path / "point/manifest.json").read_text())
     (copy,) = [copy for copy in manifest["copies"] if copy["source"] == "orders"]
-    assert f"w1 stores into {copy['store']}" in site.sheet
+    assert "-w1-" in copy["store"] and copy["store"] in site.sheet
     env |= {name.upper(): copy[name] for name in ("store", "snapshot", "entry")}
     run_as_new_user("\n".join(["set +x", *commands]), tmp_path, env)
 

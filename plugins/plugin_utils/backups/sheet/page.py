@@ -34,8 +34,7 @@ _WIDTH = 110
 _UNLOCK_KEY = "the_unlock_key"
 #: Stock restic restores the newest manifest with its archive, and one volume. No argument has a password.
 _BY_HAND = (
-    "export RESTIC_PASSWORD=$SECRET",
-    "restic -r $REPO/points restore latest --tag quorate-swarm-point --target point",
+    "export RESTIC_PASSWORD=$SECRET; restic -r $REPO/points restore latest --tag quorate-swarm-point --target point",
     """RESTIC_PASSWORD=$(python3 -c 'import hashlib, os, sys; print(hashlib.scrypt(os.environb[b"RESTIC_PASSWORD"],""",
     """  salt=sys.argv[1].encode(), n=32768, r=8, p=1, maxmem=2**26, dklen=32).hex())' "quorate.swarm $STORE")""",
     "restic -r $REPO/$STORE restore $SNAPSHOT --include /$ENTRY --target volume",
@@ -182,9 +181,8 @@ class _SheetPage:
     def _by_hand(self) -> t.Iterator[str]:
         yield "# Without the collection: set REPO and SECRET. The manifest names the STORE, SNAPSHOT and ENTRY of each volume."
         yield from (f"#    {command}" for command in _BY_HAND)
-        for node in self._facts.nodes:
-            if node.store:
-                yield from _comment(f"- {self._name(node)} stores into {node.store}", "#    ")
+        if stores := [node.store for node in self._facts.nodes if node.store]:
+            yield from _comment(f"The stores of the hosts: {', '.join(stores)}")
 
     def _archive_sources(self) -> t.Iterator[str]:
         """The arguments that restore from each copy of archives; those on the lost controller come last."""

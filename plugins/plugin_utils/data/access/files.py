@@ -208,7 +208,7 @@ class _NotFound(OSError):
 
 
 def exists(files: RepositoryFiles) -> bool:
-    """Whether there is a repository, even a damaged one. An interrupted creation leaves at most a key."""
+    """Whether there is a repository, even a damaged one. An interrupted creation leaves at most keys."""
     return files.has_config() or bool(files.names(SNAPSHOTS) or files.names(INDEX))
 
 

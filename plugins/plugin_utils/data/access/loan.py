@@ -36,6 +36,8 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.restic_f
 #: What damaged content raises while it is decrypted and parsed.
 _DAMAGE = (ValueError, TypeError, KeyError, AttributeError)
 _PACKS_PER_INDEX = 200
+#: How often a file with a wrong hash is read, because a storage may have cut its reply short.
+_READS = 3
 #: Bytes. restic writes at most 128 MiB and one blob, and a node's index must not choose what the controller allocates.
 _LARGEST_PACK = 256 << 20
 
@@ -70,9 +72,10 @@ class LendingStore:
     def read_document(self, kind: str, name: str) -> dict[str, t.Any] | None:
         """Return a snapshot or an index file; None if it is missing or damaged. Raises OSError."""
         with contextlib.suppress(FileNotFoundError, *_DAMAGE):
-            content = self.files.read(f"{kind}/{name}")
-            if file_name(content) == name:
-                return restic_format.read_document(self.key, content)
+            for dummy in range(_READS):
+                content = self.files.read(f"{kind}/{name}")
+                if file_name(content) == name:
+                    return restic_format.read_document(self.key, content)
         return None
 
     def lent_blobs(self) -> t.Iterator[Blob]:

@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.restic_format import (
     file_name,
     key_file,
+    store_keys,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import FORMER_PASSWORDS
 
@@ -86,15 +87,20 @@ def _change(repository: Repository, last: str, stores: t.Callable[[], t.Iterable
 
 
 def _add_key(repository: Repository, files: RepositoryFiles, part: str) -> None:
-    """Give a part a key with the current password, which stock restic can use, and see restic open it."""
+    """Give a part its keys with the current password, which stock restic can use, and see restic open it."""
     current = repository.with_password(repository.given_password)
-    if not keys_opened(files, part, [current.password], quick=False):
-        master = next(iter(keys_opened(files, part, repository.earlier_passwords).values()), None)
-        if master is None:
-            remedy = f"Add its password to {FORMER_PASSWORDS}, or copy its directory keys back from another copy"
-            raise Refused(f"change the password of {repository.label}", f"no given password opens {part}", remedy)
-        content = key_file(master, current.password_of(part), is_quick=part.startswith(VOLUMES))
-        files.write(f"{KEYS}/{file_name(content)}", content)
+    present = keys_opened(files, part, [current.password], quick=False)
+    master = next(iter((present or keys_opened(files, part, repository.earlier_passwords)).values()), None)
+    if master is None:
+        remedy = f"Add its password to {FORMER_PASSWORDS}, or copy its directory keys back from another copy"
+        raise Refused(f"change the password of {repository.label}", f"no given password opens {part}", remedy)
+    if part.startswith(VOLUMES):
+        wanted = store_keys(master, current.password_of(part))
+    else:
+        wanted = [] if present else [key_file(master, current.password, is_quick=False)]
+    for content in wanted:
+        if file_name(content) not in present:
+            files.write(f"{KEYS}/{file_name(content)}", content)
     _prove(repository, part)
 
 

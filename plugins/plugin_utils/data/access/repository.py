@@ -367,7 +367,10 @@ class Repository:
             return self.options_at(
                 _address(self.nodes.location, store), self.password_of(store), self.nodes.environment
             )
-        return self.options_at(tunnel, self.password_of(store))
+        options = self.options_at(tunnel, self.password_of(store))
+        if hint := self._key_of(store).get("KEY_HINT"):
+            options["environment"].append(f"RESTIC_KEY_HINT={hint}")
+        return options
 
     def options_at(
         self, address: str, password: str, credentials: t.Mapping[str, str] | None = None

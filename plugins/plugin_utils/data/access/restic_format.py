@@ -92,14 +92,14 @@ def file_name(content: bytes) -> str:
     return hashlib.sha256(content).hexdigest()
 
 
-def key_file(master: Key, password: str, *, is_quick: bool) -> bytes:
+def key_file(master: Key, password: str, *, is_quick: bool, is_spare: bool = False) -> bytes:
     """Encrypt the master key with a password. That of a quick key must be random, or stretched already.
 
     Salt and nonce are derived from both, so a repository always gets the same file. Parallel backups therefore add one
     key, and the next backup replaces a damaged one without having to guess whose it was.
     """
     secret = master.to_bytes()
-    salt = hmac.digest(password.encode(), b"salt" + secret, "sha512")
+    salt = hmac.digest(password.encode(), (b"spare" if is_spare else b"salt") + secret, "sha512")
     nonce = hmac.digest(password.encode(), b"nonce" + secret, "sha256")[:_BLOCK]
     stretching = _QUICK_STRETCHING if is_quick else _STRETCHING
     fields = {
@@ -110,6 +110,11 @@ def key_file(master: Key, password: str, *, is_quick: bool) -> bytes:
         "data": _base64(_stretched(password, salt, stretching).encrypt(secret, nonce)),
     }
     return json.dumps(fields).encode()
+
+
+def store_keys(master: Key, password: str) -> list[bytes]:
+    """Return the key files of a store. There are two, so that one bad file does not cost all its data."""
+    return [key_file(master, password, is_quick=True, is_spare=is_spare) for is_spare in (False, True)]
 
 
 def is_quick_key(content: bytes) -> bool:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Create stores, whose only key needs no stretching because their password is derived. restic init takes two seconds."""
+"""Create stores, whose keys need no stretching because their password is derived. restic init takes two seconds."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files im
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.restic_format import (
     Key,
     file_name,
-    key_file,
     new_config,
 )
 
@@ -23,6 +22,6 @@ def create_store(files: RepositoryFiles, password: str) -> None:
     for name in files.names(KEYS):  # of an interrupted creation, so it has encrypted nothing
         files.remove(f"{KEYS}/{name}")
     master = Key.generate()
-    key = key_file(master, password, is_quick=True)
-    files.write(f"{KEYS}/{file_name(key)}", key)
+    for key in store_keys(master, password):
+        files.write(f"{KEYS}/{file_name(key)}", key)
     files.write(CONFIG, new_config(master))

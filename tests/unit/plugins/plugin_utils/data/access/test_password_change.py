@@ -108,8 +108,8 @@ def test_a_kill_at_any_step_of_the_move_from_a_password_file_loses_nothing(recor
                 assert (site.path / "password").exists()
         assert site.catalog.listed() and site.restore("w1", recorded[1]) == NOTES
         site.open()
-        assert not (site.path / "password").exists() and len(keys_in(site.path)) == 4
-    assert fatal_step == 7  # three keys are added, and four removed
+        assert not (site.path / "password").exists() and len(keys_in(site.path)) == 6
+    assert fatal_step == 11  # five keys are added, and six removed
     assert opened_by(site.path, PASSWORD) == set() and not (site.path / "password").exists()
 
 

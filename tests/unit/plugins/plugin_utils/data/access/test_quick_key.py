@@ -86,9 +86,9 @@ def test_a_new_directory_opens_without_stretching_and_points_also_with_the_passw
     repository = back_up(str(tmp_path / "new"), "chosen by the user")
 
     (stretched,) = keys_of(repository.location, quick=False)
-    of_points, of_volumes = keys_of(repository.location, quick=True)
+    of_points, *of_volumes = keys_of(repository.location, quick=True)
     assert of_points.name.startswith(current_key(repository.restic(POINTS)))
-    assert of_volumes.name.startswith(current_key(repository.restic(VOLUMES)))
+    assert any(key.name.startswith(current_key(repository.restic(VOLUMES))) for key in of_volumes)
     assert stretched.name.startswith(current_key(plain_restic(tmp_path / "new/points", "chosen by the user")))
 
 

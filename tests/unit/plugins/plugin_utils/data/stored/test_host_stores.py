@@ -190,6 +190,12 @@ def test_retention_and_removal_reach_every_store(site):
     assert largest_pack(site, "shop").stat().st_size < 1 << 20
 
 
+@pytest.mark.parametrize("position", [0, 1])
+def test_a_store_outlives_the_damage_of_either_key_file(site, position):
+    sorted((site.path / site.copies["notes"].store).glob("keys/*"))[position].write_bytes(bytes(100))
+    assert site.restore("w1", site.copies["notes"]) == site.restore("w2", site.copies["notes"]) == NOTES
+
+
 def test_a_store_that_does_not_open_costs_only_its_host_the_backup(site):
     site.variables["swarm_data_repository"]["keep_last"] = 1
     store = site.copies["notes"].store
@@ -249,7 +255,7 @@ def test_a_point_names_its_stores_if_their_record_is_lost(site):
 def test_an_interrupted_creation_is_repeated_and_a_damaged_store_is_not_replaced(site):
     store = site.path / site.open("w2").stores["w2"]
     (store / "config").unlink()
-    assert site.back_up({("w2", "logs"): NOTES}).point.is_complete and len(list(store.glob("keys/*"))) == 1
+    assert site.back_up({("w2", "logs"): NOTES}).point.is_complete and len(list(store.glob("keys/*"))) == 2
 
     (store / "config").unlink()
     keys = list(store.glob("keys/*"))

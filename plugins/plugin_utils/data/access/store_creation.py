@@ -11,6 +11,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.restic_f
     Key,
     file_name,
     new_config,
+    store_keys,
 )
 
 

@@ -93,7 +93,7 @@ def test_a_rerun_moves_the_archives_of_a_host_that_has_left_and_adds_no_label(us
     assert remove(user, remove_node_confirmed=False).failed
     run = remove(user)
     assert (files(user, "m1"), files(user, "m3")) == (ours, foreign)
-    assert "no manager of their swarm answers" in run.output and "swarm.quarantine-20260101T000000Z" in run.output
+    assert "group answers for their swarm" in run.output and "swarm.quarantine-20260101T000000Z" in run.output
     assert not removed_names(user)
 
 

@@ -8,7 +8,19 @@ from __future__ import annotations
 import re
 
 import pytest
-from cases import CASES, DATA, DUMP, RED, RESTORE, all_up, data_of, replay_with_data, restore_with_data, snapshots
+from cases import (
+    CASES,
+    DATA,
+    DUMP,
+    RED,
+    RESTORE,
+    all_up,
+    data_of,
+    replay_with_data,
+    restore_with_data,
+    snapshots,
+    swarm_with_data,
+)
 from simulated_site import Site
 
 pytestmark = pytest.mark.slow
@@ -108,3 +120,16 @@ def test_no_service_stops_until_every_host_has_downloaded_its_data(site: Site) -
     run = site.play("restore_data", **case.options)
     assert run.status != 0 and "No service was stopped" in run.output, run.output
     assert repr(site.world.swarms) == swarm and data_of(site)["m1"] == {"queue-1": "spoilt"}
+
+
+@pytest.mark.parametrize("names", [["swarm_backup_password"], ["swarm_backup_password", "swarm_data_repository"]])
+def test_workers_follow_the_password_of_the_managers(site: Site, names: list[str]) -> None:
+    repository = swarm_with_data(site)["swarm_data_repository"]
+    settings = {"swarm_backup_password": repository.pop("password"), "swarm_data_repository": repository}
+    site.variables |= {"swarm_backup_password": "", **{name: settings[name] for name in settings.keys() - names}}
+    of_managers = site.inventory()["all"]["children"]["swarm_managers"]
+    site.groups["swarm_managers"] = {**of_managers, "vars": {name: settings[name] for name in names}}
+
+    run = site.play("backup_data")
+    assert run.status == 0, run.output
+    assert "orders" in {each["files"]["content"] for each in data_snapshots(site)}

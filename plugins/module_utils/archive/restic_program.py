@@ -183,7 +183,8 @@ def failure(
         remedy = "Check in the kernel log whether its host ran out of memory, and run again"
     elif "wrong password" in low or status == 12:
         remedy = (
-            "Use the password of this repository: correct it where the repository is set, such as swarm_data_repository"
+            "Use the password of this repository: correct it where the repository is set, such as swarm_data_repository. "
+            "If you have changed it, list the old one in swarm_backup_former_passwords"
         )
     elif "unsupported repository version" in low:
         remedy = "Install restic 0.14 or newer on this host, and no older than the one that created the repository"

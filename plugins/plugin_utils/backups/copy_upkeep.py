@@ -90,7 +90,13 @@ def _update(
     verb = "Would move" if check_mode else "Moved"
     has_former = bool(former_passwords(settings) and backup_password(settings))
     if "directory" not in entry:
-        if has_former and shares_password(entry) and move_repository(entry, settings, check_mode=check_mode):
+        if not former_passwords(settings):
+            return
+        if not shares_password(entry) and destination.host != "localhost":
+            result.to_do.append(
+                f"if the {destination.target} has a former password, change it with restic key passwd. Only a node opens it."
+            )
+        elif move_repository(entry, settings, check_mode=check_mode):
             result.changes.append(f"{verb} the {destination.target} to the current password.")
         return
     if destination.host != "localhost":
@@ -101,6 +107,10 @@ def _update(
         return
     directory = _ControllerDirectory(Path(entry["directory"]).expanduser())
     names = Directory(directory.path).archives()
+    if has_former and not names:
+        result.to_do.append(
+            f"if {destination.target} should have archives, mount it and run again. Nothing was found there to change."
+        )
     plain = [name for name in names if not name.endswith(ENCRYPTED)]
     if plain and is_encrypted(entry):
         result.to_do.append(

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import dataclasses
+import os
 import shutil
 import typing as t
 
+from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_upkeep import review_archive_copies
@@ -17,7 +19,10 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.route_trial import repository_exists
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import recorded_stores
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import FORMER_PASSWORDS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import (
+    FORMER_PASSWORDS,
+    missing_password,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
@@ -42,7 +47,12 @@ def review_setup(settings: Settings, *, check_mode: bool) -> SetupReview:
                 raise repository
             _review_repository(review, repository, usable, check_mode=check_mode)
         except SwarmError as error:
-            problems.append(str(error))
+            is_anonymous = isinstance(repository, Repository) and isinstance(error, ResticFailed)
+            problems.append(f"{repository}: {error}" if is_anonymous else str(error))
+    # The command that makes a password is long, and is needed once.
+    remedy = missing_password("").remedy
+    lacking = [problem for problem in problems if remedy in problem]
+    problems = [problem for problem in problems if problem not in lacking] + lacking[:1]
     if settings.get(FORMER_PASSWORDS):
         review.failures += problems
     else:  # a password file may be installed later, and a restore needs only one destination
@@ -70,11 +80,16 @@ def _review_repository(
         catalog = Catalog(repository)
         review.to_do += _upgrade_steps(catalog)
         repository.require_password()
-        # Only the user's list asks for a change. Without it, this run may prepare a restore from a read-only mirror.
-        is_preview = check_mode or not repository.former_passwords
-        if line := catalog.change_password(others, check_mode=is_preview):
-            review.lines.append(line if is_preview == check_mode else f"At the next backup, {line}")
-            review.changed |= bool(repository.former_passwords)
+        # Only the user's list asks for a change, and this run may prepare a restore from a read-only mirror.
+        is_writable = not repository.local_path or os.access(repository.local_path, os.W_OK)
+        is_asked = bool(repository.former_passwords) and is_writable
+        if line := catalog.change_password(others, check_mode=check_mode or not is_asked):
+            review.lines.append(line if is_asked else f"At the next backup, {line}")
+            review.changed |= is_asked
+    elif repository.former_passwords:
+        review.to_do.append(
+            f"if {repository.label} should have backups, mount it and run again. Nothing was found there to change"
+        )
     repository.require_password()
 
 
@@ -92,5 +107,7 @@ def _upgrade_steps(catalog: Catalog) -> t.Iterator[str]:
     )
     if not (repository.is_copy or repository.local_path):
         yield f"replace the credentials for {repository.label} that nodes have had, because they open the whole storage"
+    if repository.stored_password_file:
+        yield f"after the next backup, delete the file password from every mirror of {repository.label}: it would open the new backups there"
     if not repository.is_copy:
         yield "run schedule again for each timer. Its trial finds what a night would refuse, such as a worker that verifies"

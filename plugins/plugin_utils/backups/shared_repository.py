@@ -52,7 +52,9 @@ def move_repository(entry: Json, settings: Settings, *, check_mode: bool) -> boo
         return False
     place = {key: entry[key] for key in ("repository", "repository_file", "environment") if key in entry}
     if path := local_path(source_options(entry)):
-        place = {"repository": f"local:{path}"}
+        variables = {name: value for name, value in entry.get("environment", {}).items() if "REPOSITORY" not in name}
+        place = {"repository": f"local:{path}", "environment": variables}
+    place |= {key: entry[key] for key in ("password", "password_file") if key in entry}
     return change_plain_password(Repository.parse(place, "swarm_copies", settings), check_mode=check_mode)
 
 

@@ -72,7 +72,7 @@ def plan_handover(play: Play, host: str, cluster_id: str) -> ArchiveHandover:
         )
     if homeless:
         handover.left.append(
-            f"move these archives off {host}, since no manager of their swarm answers: {abridged(homeless)}"
+            f"move these archives off {host}, since no host of the managers' group answers for their swarm: {abridged(homeless)}"
         )
     if held.set_aside:
         handover.left.append(

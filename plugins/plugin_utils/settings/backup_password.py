@@ -27,21 +27,34 @@ _MAKE_PASSWORD = " && ".join(
         "new=$(openssl rand -hex 24)",
         f"printf $new | ansible-vault encrypt_string --stdin-name {PASSWORD} --output {_VAULT}",
         "echo $new",
-        "echo From now on, add --ask-vault-pass",  # takes the full stop of the message
+        "echo Now add --ask-vault-pass to each run",  # takes the full stop of the message
     ]
 )
 
 
 def backup_password(settings: Settings) -> str:
     """Return swarm_backup_password; empty if it is not set. Raises Refused, and AnsibleError for a closed vault."""
-    return parse_password(settings.get(PASSWORD), PASSWORD)
+    return parse_password(_own_or_of_managers(settings, PASSWORD), PASSWORD)
 
 
 def former_passwords(settings: Settings) -> list[str]:
     """Return swarm_backup_former_passwords. A single text is one password, whatever it contains. Raises as above."""
-    given = settings.get(FORMER_PASSWORDS)
+    given = _own_or_of_managers(settings, FORMER_PASSWORDS)
     passwords = (parse_password(entry, FORMER_PASSWORDS) for entry in (given if isinstance(given, list) else [given]))
     return [password for password in passwords if password]
+
+
+def _own_or_of_managers(settings: Settings, variable: str) -> t.Any:
+    """Return a password variable. A host that is no manager and does not set it follows its managers, if they agree."""
+    owner = settings.owner_of("swarm_data_repository")
+    value = owner.get(variable) or settings.get(variable)
+    if value or settings.task is None:
+        return value
+    managers = settings.variables["groups"].get(settings.get("swarm_managers_group"), ())
+    if settings.variables["inventory_hostname"] in managers or owner is not settings:
+        return value
+    theirs = [settings.for_host(manager).get(variable) for manager in managers]
+    return theirs[0] if theirs and theirs.count(theirs[0]) == len(theirs) else value
 
 
 def missing_password(attempted: str) -> Refused:

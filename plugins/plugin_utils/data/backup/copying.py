@@ -248,7 +248,7 @@ class _Update:
                     snapshots = whole.pop(listed)
                     with _record_failure(self._outcome, f"Recovery point {listed.id}: "):
                         if store in problems:
-                            raise CopyFailed(f"open {store}", problems[store])
+                            raise problems[store]
                         # Despite --no-lock, restic locks the target.
                         restic.run(["copy", "--no-lock", *sorted(snapshots[store])], output=line_by_line(progress.take))
                         whole[listed] = snapshots

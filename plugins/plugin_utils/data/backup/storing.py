@@ -18,7 +18,6 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_pas
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.sheet_storage import place_sheet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import store_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.ledger import ledger_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import SUSPECT
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.judgement import Judgement
@@ -52,7 +51,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage i
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.judging import read_review, read_stored_review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import is_unreadable_for_good
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import recorded_stores
 from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.lines import warning
 
 
@@ -78,10 +76,10 @@ def open_repository(
     opened = OpenedRepository(
         is_created, place=RepositorySummary.of(catalog.repository), password_change=password_change
     )
-    existing = recorded_stores(catalog.last_listing or ())
-    opened.stores.update((host, store_for(cluster_ids[0], host, existing, labels)) for host in hosts)
-    problems = {} if check_mode else catalog.open_stores(opened.stores.values())
-    opened.notes.extend(f"The store {store} could not be opened: {problem}" for store, problem in problems.items())
+    if hosts:
+        stores, problems = catalog.open_host_stores(cluster_ids[0], hosts, labels, check_mode=check_mode)
+        opened.stores.update(stores)
+        opened.notes.extend(map(str, problems.values()))
     if math.isfinite(free := catalog.free_bytes()):
         opened = dataclasses.replace(opened, free=int(free))
     for cluster_id in cluster_ids:

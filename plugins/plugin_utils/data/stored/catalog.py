@@ -14,6 +14,7 @@ import math
 import os
 import shutil
 import tempfile
+import time
 import typing as t
 from pathlib import Path
 
@@ -36,6 +37,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.listing import abrid
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import directory
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.password_change import change_password
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import removal_label, store_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import points
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import SEAL_TAG, DataSnapshots
@@ -59,6 +61,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses i
     read_file,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.stores import (
+    VanishedStore,
     all_stores,
     create_shared_store,
     for_each,
@@ -168,18 +171,21 @@ class Catalog:
         """Move an existing repository to its current password. Returns a line for the report if that was needed."""
         repository = self.repository
         file = repository.stored_password_file
+        had_other_password = bool(repository.earlier_passwords)
         if not change_password(repository, lambda: all_stores(repository), others, check_mode=check_mode):
             return ""
         if check_mode:
             return f"{repository.label} would be moved to its new password" + (f", and {file} deleted" if file else "")
         self.repository = repository.with_password(repository.given_password)
         self.repository.add_quick_keys()
+        if not had_other_password:
+            return f"{file} is deleted, but the password is still the one that earlier copies of that directory contain"
         moved = f"{repository.label} now opens only with its new password" + (
             f", and {file} is deleted" if file else ""
         )
         return f"{moved}. Whoever has an earlier copy of it and the old password can still decrypt it"
 
-    def open_stores(self, stores: t.Collection[str]) -> dict[str, str]:
+    def open_stores(self, stores: t.Collection[str]) -> dict[str, SwarmError]:
         """Make stores ready for uploads. Returns why some are not, by their name. The points must have been listed."""
         of_points = self.last_listing or []
         if {VOLUMES, *recorded_stores(of_points)}.issuperset(stores):
@@ -188,6 +194,20 @@ class Catalog:
             problems = open_stores(self.repository, stores, of_points)
         self.listed()
         return problems
+
+    def open_host_stores(
+        self, cluster_id: str, hosts: t.Iterable[str], labels: t.Collection[str] = (), *, check_mode: bool = False
+    ) -> tuple[dict[str, str], dict[str, SwarmError]]:
+        """Return the store of each host, and the problems as open_stores() does. One that has vanished is succeeded by a new one."""
+        existing = recorded_stores(self.last_listing or ())
+        stores = {host: store_for(cluster_id, host, existing, labels) for host in hosts}
+        problems = {} if check_mode else self.open_stores(stores.values())
+        successors = {
+            host: store_for(cluster_id, host, existing, [removal_label(host, time.time())])
+            for host, store in stores.items()
+            if isinstance(problems.get(store), VanishedStore)
+        }
+        return stores | successors, problems | self.open_stores(successors.values())
 
     @property
     def stores(self) -> list[str]:

@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.note_tags import place_key
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import SNAPSHOTS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import RepositoryFiles
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.key_files import master_key
@@ -20,7 +20,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.reposito
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import (
     current_stores_of,
     is_host_store,
-    store_for,
     stores_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.tunnel import Grant
@@ -34,10 +33,10 @@ def own_store(repository: Repository, cluster_id: str, host: str) -> str:
     """Return the store of a host, ready for an upload that no backup has prepared. Raises SwarmError."""
     catalog = Catalog(repository)
     catalog.listed()
-    store = store_for(cluster_id, host, catalog.stores)
-    for problem in catalog.open_stores([store]).values():
-        raise CopyFailed(f"open {store}", problem)
-    return store
+    stores, problems = catalog.open_host_stores(cluster_id, [host])
+    if stores[host] in problems:
+        raise problems[stores[host]]
+    return stores[host]
 
 
 def upload_grant(repository: Repository, host: str, store: str, tags: t.Sequence[str]) -> Grant:

@@ -20,7 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_progr
     NoRepository,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.data.note_tags import store_note
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.damaged_files import LOCKS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.files import exists
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import open_files
@@ -42,6 +42,12 @@ STORES_TAG = "quorate-swarm-stores-1"
 _AT_ONCE = 4
 
 Snapshots = t.Sequence[dict[str, t.Any]]
+
+
+class VanishedStore(SwarmError):
+    """A store is gone. A new one of its name would have another key, and spoil the mirrors that still have the old one."""
+
+    remedy = "Copy it back, or remove those points with quorate.swarm.remove_points"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -120,7 +126,7 @@ def create_shared_store(repository: Repository) -> None:
         create_store(files.below(VOLUMES), repository.password_of(VOLUMES))
 
 
-def open_stores(repository: Repository, stores: t.Collection[str], of_points: Snapshots) -> dict[str, str]:
+def open_stores(repository: Repository, stores: t.Collection[str], of_points: Snapshots) -> dict[str, SwarmError]:
     """Record and create the stores that are new, and remove the locks of dead processes from the others.
 
     Returns why some could not be opened, by their name. Raises SwarmError if the repository as a whole fails.
@@ -128,19 +134,24 @@ def open_stores(repository: Repository, stores: t.Collection[str], of_points: Sn
     wanted = sorted(filter(is_host_store, stores))
     if not wanted:
         return {}
+    with_data = recorded_stores([snapshot for snapshot in of_points if STORES_TAG not in (snapshot.get("tags") or ())])
     with open_files(repository, f"open the stores of {repository.label}") as files:
         if unrecorded := sorted(set(wanted).difference(recorded_stores(of_points))):
             _seal_earlier_data(repository, [store for store in unrecorded if exists(files.below(store))])
             store_note(repository.restic(POINTS), [STORES_TAG, *store_tags(unrecorded)])
 
-        def problem_of(store: str) -> str:
+        def problem_of(store: str) -> SwarmError | None:
             try:
+                if store in with_data and not exists(files.below(store)):
+                    raise VanishedStore(f"open {store}", "it has vanished, but recovery points have data there")
                 create_store(files.below(store), repository.password_of(store))
                 if files.below(store).names(LOCKS):
                     repository.restic(store).with_timeout(OPEN_TIMEOUT).run(UNLOCK)
-            except (SwarmError, OSError) as error:
-                return str(error)
-            return ""
+            except SwarmError as error:
+                return error
+            except OSError as error:
+                return CopyFailed(f"open {store}", str(error), "Check the storage, and run again")
+            return None
 
         problems = for_each(problem_of, wanted)
     return {store: problem for store, problem in zip(wanted, problems, strict=True) if problem}

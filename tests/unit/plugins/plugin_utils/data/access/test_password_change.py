@@ -11,6 +11,7 @@ import shutil
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import setup_review
 from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.setup_review import review_setup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import files
 from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.password_change import change_plain_password
@@ -133,9 +134,11 @@ def test_without_a_password_an_old_directory_restores_but_takes_no_backup(old):
 
 def test_prepare_says_what_an_old_directory_needs_and_leaves_it_to_the_backup(old):
     before = sorted(old.rglob("*"))
-    room, timers, password = review_setup(with_password("", swarm_data_repository=str(old)), check_mode=False).to_do
+    room, mirrors, timers, password = review_setup(
+        with_password("", swarm_data_repository=str(old)), check_mode=False
+    ).to_do
     assert "store all data once more" in room and "swarm_backup_password is not set" in password
-    assert "run schedule again" in timers
+    assert "run schedule again" in timers and "from every mirror" in mirrors
 
     review = review_setup(with_password(NEW, swarm_data_repository=str(old)), check_mode=False)
     assert review.lines[0].startswith("At the next backup") and not review.changed
@@ -155,7 +158,8 @@ def test_the_first_backup_deletes_the_file(old, password):
         "would be moved" in open_repository(catalog, [], check_mode=True).password_change
         and (old / "password").exists()
     )
-    assert f"{old}/password is deleted" in open_repository(catalog, [], check_mode=False).password_change
+    line = open_repository(catalog, [], check_mode=False).password_change
+    assert f"{old}/password is deleted" in line and ("only with its new password" in line) == (password == NEW)
     assert not (old / "password").exists() and opened_by(old, password) == {"points", "volumes"}
 
 
@@ -182,6 +186,42 @@ def test_a_storage_that_keeps_the_old_key_fails_the_change(recorded, tmp_path, m
     monkeypatch.setattr(files.LocalFiles, "remove", lambda *arguments: None)
     (failure,) = review_setup(site.settings, check_mode=False).failures
     assert "still has its old key" in failure
+
+
+def test_a_change_names_a_place_without_a_repository_and_spares_a_read_only_one(recorded, tmp_path, monkeypatch):
+    site = StoredHosts(tmp_path)
+    shutil.copytree(recorded[0], site.path)
+    site.password = NEW
+    site.variables.update(swarm_backup_former_passwords=[PASSWORD], swarm_data_copies=[str(tmp_path / "unmounted")])
+    before = keys_in(site.path)
+    monkeypatch.setattr(setup_review.os, "access", lambda path, mode: path != str(site.path))
+
+    review = review_setup(site.settings, check_mode=False)
+    assert (review.failures, review.changed, keys_in(site.path)) == ([], False, before)
+    assert [f"{tmp_path}/unmounted should have backups" in step for step in review.to_do] == [True]
+
+
+def test_the_command_that_makes_a_password_is_printed_once(tmp_path):
+    places = {"swarm_data_repository": str(tmp_path / "a"), "swarm_data_copies": [str(tmp_path / "b")]}
+    (step,) = review_setup(with_password("", swarm_copies=[str(tmp_path / "c")], **places), check_mode=False).to_do
+    assert "ansible-vault" in step
+
+
+def test_a_repository_of_archives_with_its_own_password_is_moved_or_named(tmp_path):
+    assert not stock_restic(tmp_path / "plain", PASSWORD, "init").returncode
+    entry = {"repository": str(tmp_path / "plain"), "password": NEW}
+    settings = with_password(
+        "",
+        swarm_backup_former_passwords=[PASSWORD],
+        swarm_copies=[{**entry, "host": "localhost"}, {**entry, "repository": "/on/the/manager"}],
+    )
+
+    review = review_setup(settings, check_mode=False)
+    assert (len(review.lines), review.failures) == (1, []) and "/on/the/manager" in review.to_do[0]
+    assert [bool(stock_restic(tmp_path / "plain", word, "cat", "config").returncode) for word in (PASSWORD, NEW)] == [
+        True,
+        False,
+    ]
 
 
 def test_a_plain_repository_keeps_the_keys_of_others(tmp_path):

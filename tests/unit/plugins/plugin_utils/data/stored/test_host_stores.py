@@ -233,6 +233,17 @@ def test_a_deleted_store_is_missing_data_and_stops_nothing_else(site, tmp_path):
     ]
 
 
+def test_a_vanished_store_is_not_created_again_under_its_name(site):
+    """Its new key would spoil a mirror that still has the old store."""
+    former = site.copies["notes"].store
+    shutil.rmtree(site.path / former)
+    assert f"{former}: it has vanished" in site.open("w1").notes[0]
+
+    (copy,) = site.back_up({("w1", "notes"): NOTES}).point.copies
+    assert copy.store.startswith(f"{former}-") and not (site.path / former).exists()
+    assert site.restore("w1", copy) == NOTES and not site.open("w1").notes
+
+
 def test_data_that_has_outlived_its_points_and_seals_is_not_taken_for_a_leftover(site):
     site.variables["swarm_data_repository"]["keep_last"] = 1
     before = snapshots_in(site)

@@ -34,6 +34,7 @@ SHARDS = {
     "data-backup": "data_backup data_completeness data_evidence data_interrupted data_pause needed_files host_paths data_repository data_streams",
     "data-restore": "restore_data* restore_files data_kinds data_layouts data_location data_placement data_registry released_data",
     "privacy": "worker_view worker_reach stolen_copy",
+    "upgrade": "upgrade",
     "images": "image_architectures image_logins",
     "data-size": "large_data late_deployment other_content newer_than_point incremental_databases file_systems",
     "data-move": "move_data*",

@@ -300,7 +300,7 @@ def test_those_were_all_playbooks(site):
 def test_the_search_finds_an_archive_that_a_play_sends_and_deletes(site, route):
     copy = min(TESTS.glob("unit/fixtures/released/1.1.0/archives/*.tar.gz"))
     if route == "options":
-        task = {"ansible.builtin.command": {"cmd": "true", "stdin": base64.b64encode(copy.read_bytes()).decode()}}
+        task = {"ansible.builtin.command": {"cmd": "wc", "stdin": base64.b64encode(copy.read_bytes()).decode()}}
     else:
         task = {"ansible.builtin.copy": {"src": str(copy), "dest": "/srv/archive"}}
     removal = {"ansible.builtin.file": {"path": "/srv/archive", "state": "absent"}}

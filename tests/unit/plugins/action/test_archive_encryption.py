@@ -255,8 +255,9 @@ def test_the_controller_alone_moves_its_directories_and_says_what_is_left(site):
     assert len(site.update(*copies, check_mode=True).changes) == 2 and opens(earlier[0], OLD)
     done = site.update(*copies)
     assert all(opens(path, NEW) for path in earlier) and not done.problems
-    plain, left, remote = done.to_do
+    plain, left, remote, own = done.to_do
     assert ARCHIVE.name in plain and unknown.name in left and "/srv on store" in remote
+    assert "/srv/r" in own and "restic key passwd" in own
     assert not site.update(*copies).changes
 
 

@@ -23,14 +23,19 @@ options:
     type: list
     elements: str
     default: []
-  lent:
-    description: The snapshots of other hosts that the controller lends for this task. The action sets it.
-    type: dict
+  loan_address:
+    description: The restic repository in which the controller lends snapshots of other hosts for this task. The action sets it.
+    type: str
     version_added: 2.0.0
-    suboptions:
-      address: {description: The restic repository that has them., type: str, required: true}
-      password: {description: Its password., type: str, required: true}
-      snapshots: {description: "For the ID of each snapshot, the ID that it has there.", type: dict, required: true}
+  loan_password:
+    description: The password of O(loan_address).
+    type: str
+    version_added: 2.0.0
+  loan_snapshots:
+    description: For the ID of each lent snapshot, the ID that it has at O(loan_address).
+    type: dict
+    default: {}
+    version_added: 2.0.0
   transfer_timeout:
     description: Seconds that each upload, download or command in a container may take.
     type: int

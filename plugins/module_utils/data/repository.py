@@ -48,14 +48,9 @@ REPOSITORY_OPTIONS: dict[str, t.Any] = {
     "repository": {"type": "str"},
     "password": {"type": "str", "no_log": True},
     "environment": {"type": "list", "elements": "str", "default": [], "no_log": True},
-    "lent": {
-        "type": "dict",
-        "options": {
-            "address": {"type": "str", "required": True, "no_log": True},
-            "password": {"type": "str", "required": True, "no_log": True},
-            "snapshots": {"type": "dict", "required": True},
-        },
-    },
+    "loan_address": {"type": "str", "no_log": True},
+    "loan_password": {"type": "str", "no_log": True},
+    "loan_snapshots": {"type": "dict", "default": {}},
     "transfer_timeout": {"type": "int", "default": 21600},
     "stall_timeout": {"type": "int", "default": 0},
     "limit_upload": {"type": "int", "default": 0},
@@ -121,10 +116,10 @@ class DataRepository:
         self.cache = cache_directory(environment) / own_cache
         if own_cache:
             environment["RESTIC_CACHE_DIR"] = str(self.cache)
-        lent = params.get("lent")
-        self._lent_ids: t.Mapping[str, str] = lent["snapshots"] if lent else {}
-        self._of_loan = _loan_variables(lent, self.cache) if lent else {}
-        if lent and lent["address"] == environment.get("RESTIC_REPOSITORY"):
+        loan = params.get("loan_address")
+        self._lent_ids: t.Mapping[str, str] = params["loan_snapshots"] if loan else {}
+        self._of_loan = _loan_variables(loan, params["loan_password"], self.cache) if loan else {}
+        if loan and loan == environment.get("RESTIC_REPOSITORY"):
             environment.update(self._of_loan)
         limits = bandwidth_options(upload=params.get("limit_upload", 0), download=params.get("limit_download", 0))
         stall = params.get("stall_timeout", 0)
@@ -375,15 +370,11 @@ class DataRepository:
         return ["backup", "--json", "--quiet", *([f"--tag={','.join(self._tags)}"] if self._tags else [])]
 
 
-def _loan_variables(lent: t.Mapping[str, t.Any], cache: Path) -> dict[str, str]:
+def _loan_variables(address: str, password: str, cache: Path) -> dict[str, str]:
     """The variables with which restic reads a loan. Its cache is of no use afterwards, because each loan has its own key."""
     directory = cache / "quorate-swarm-loan"
     atexit.register(shutil.rmtree, directory, ignore_errors=True)
-    return {
-        "RESTIC_REPOSITORY": lent["address"],
-        "RESTIC_PASSWORD": lent["password"],
-        "RESTIC_CACHE_DIR": str(directory),
-    }
+    return {"RESTIC_REPOSITORY": address, "RESTIC_PASSWORD": password, "RESTIC_CACHE_DIR": str(directory)}
 
 
 def parse_listed_node(line: bytes) -> dict[str, t.Any] | None:

@@ -146,7 +146,9 @@ def run_with_grant(repository, grant, connection, transfer):
     loan = grant.loan or Loan()
     address = repository.address(grant.store) if grant.store else "loan:"
     options = repository.options_at(address, repository.password_of(grant.store) if grant.store else loan.password)
-    return transfer({**options, "lent": {"address": "loan:", "password": loan.password, "snapshots": loan.snapshots}})
+    return transfer(
+        {**options, "loan_address": "loan:", "loan_password": loan.password, "loan_snapshots": loan.snapshots}
+    )
 
 
 class NodeRestic(Restic):
@@ -155,7 +157,7 @@ class NodeRestic(Restic):
     def __init__(self, options):
         variables = dict(entry.split("=", 1) for entry in options["environment"])
         super().__init__({**variables, "RESTIC_PASSWORD": options["password"]})
-        self.lent = (options.get("lent") or {}).get("snapshots", {})
+        self.lent = options.get("loan_snapshots") or {}
 
     def snapshots(self, *options):
         own = [] if self.environment["RESTIC_REPOSITORY"] == "loan:" else super().snapshots(*options)

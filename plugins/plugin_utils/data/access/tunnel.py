@@ -76,9 +76,9 @@ def run_with_grant(repository: Repository, grant: Grant, connection: t.Any, tran
 def _options(repository: Repository, grant: Grant, tunnel: str) -> Json:
     """Return the module's options. Without a store, the loan is the only repository."""
     options = repository.node_options(grant.store, tunnel) if grant.store else {}
-    if grant.loan:
-        lent = {"address": tunnel + LOAN, "password": grant.loan.password, "snapshots": grant.loan.snapshots}
-        options = {**(options or repository.options_at(tunnel + LOAN, grant.loan.password)), "lent": lent}
+    if loan := grant.loan:
+        lent = {"loan_address": tunnel + LOAN, "loan_password": loan.password, "loan_snapshots": loan.snapshots}
+        options = {**(options or repository.options_at(tunnel + LOAN, loan.password)), **lent}
     register_secret(options["password"])
     return options
 

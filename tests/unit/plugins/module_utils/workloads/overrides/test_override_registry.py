@@ -193,6 +193,7 @@ OTHER_NAMES = {
     "remove_points": "playbook",
     "summary": "callback",
     "data.": "node label",
+    "expelled": "node label",
     "first-run.1.": "node label",
     "home.": "node label",
     "move": "swarm label",
@@ -202,6 +203,7 @@ OTHER_NAMES = {
     "repository.": "swarm label",
     "start.": "node label",
     "temporary-manager": "node label",
+    "usual_autolock": "swarm label",
     "usual_settings": "swarm label",
     "volume": "volume label",
 }

@@ -3,7 +3,8 @@ breaking_changes:
   - >-
     backup_data - no password is generated any more, because every copy of the directory contained it. Set
     ``swarm_backup_password``, unless each repository has its own ``password``. The first backup moves a directory to
-    it, and deletes the file ``password``. A ``password_file`` inside the repository is refused; move it.
+    it, and deletes the file ``password``; delete it from your mirrors too. A ``password_file`` inside the repository
+    is refused; move it.
   - >-
     backup_data - each host has its own restic repository, so the first backup uploads all data once more. Run
     ``prepare``, which says how much room that needs. Release 1.5.0 cannot read the new points. Scripts that use

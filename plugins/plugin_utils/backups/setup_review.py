@@ -102,12 +102,15 @@ def _upgrade_steps(catalog: Catalog) -> t.Iterator[str]:
     size = sum({point.cluster_id: point.size or 0 for point in reversed(points)}.values())
     free = f", and {size_text(int(catalog.free_bytes()))} are free" if repository.is_directory else ""
     yield (
-        f"make sure that {repository.label} has room, and the next backup the time, to store all data once more. "
-        f"That is up to {size_text(size)}{free}"
+        f"allow room and time for the next backup to store all data once more in {repository.label}, because each host "
+        f"gets a store of its own. That is up to {size_text(size)}{free}"
     )
     if not (repository.is_copy or repository.local_path):
         yield f"replace the credentials for {repository.label} that nodes have had, because they open the whole storage"
     if repository.stored_password_file:
         yield f"after the next backup, delete the file password from every mirror of {repository.label}: it would open the new backups there"
     if not repository.is_copy:
-        yield "run schedule again for each timer. Its trial finds what a night would refuse, such as a worker that verifies"
+        yield (
+            "run schedule again for each timer, with --vault-password-file in schedule_arguments if the password is in a vault. "
+            "Its trial finds what a night would refuse, such as a worker that verifies"
+        )

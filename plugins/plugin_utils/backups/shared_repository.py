@@ -50,7 +50,7 @@ def move_repository(entry: Json, settings: Settings, *, check_mode: bool) -> boo
     """Move a repository from a former password to the current one, and return whether it had one. Raises SwarmError."""
     if not former_passwords(settings):
         return False
-    place = {key: entry[key] for key in ("repository", "repository_file", "environment") if key in entry}
+    place: Json = {key: entry[key] for key in ("repository", "repository_file", "environment") if key in entry}
     if path := local_path(source_options(entry)):
         variables = {name: value for name, value in entry.get("environment", {}).items() if "REPOSITORY" not in name}
         place = {"repository": f"local:{path}", "environment": variables}

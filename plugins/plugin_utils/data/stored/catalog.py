@@ -183,7 +183,7 @@ class Catalog:
         moved = f"{repository.label} now opens only with its new password" + (
             f", and {file} is deleted" if file else ""
         )
-        return f"{moved}. Whoever has an earlier copy of it and the old password can still decrypt it"
+        return f"{moved}. The old password and an earlier copy of the repository can still decrypt its backups"
 
     def open_stores(self, stores: t.Collection[str]) -> dict[str, SwarmError]:
         """Make stores ready for uploads. Returns why some are not, by their name. The points must have been listed."""

@@ -18,7 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice impor
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import parse_directory
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
@@ -44,6 +44,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_di
     create_temporary_directory,
     is_temporary,
 )
+from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import listed_workers
 from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
@@ -115,6 +116,12 @@ class ActionModule(PrivateAction):
         if is_path(archive) or names_place(options):
             return options
         if restic := settings.get("swarm_archive_restic"):
+            here = host_of_task(self, task_vars)
+            is_planned = settings.roles and settings.get("swarm_archive_on") != here
+            if is_planned and listed_workers.is_distrusted(settings, here):
+                raise Refused(
+                    f"open swarm_archive_restic on {here}", "it is in the workers' group", listed_workers.REMEDY
+                )
             return {**options, **reading_options(restic, settings, is_controller, "use swarm_archive_restic")}
         return {**options, "directory": settings.get("swarm_backup_directory") or "/var/backups/quorate-swarm"}
 

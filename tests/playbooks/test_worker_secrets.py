@@ -154,3 +154,14 @@ def test_no_role_sends_an_archive_to_a_host_of_the_workers_group(site):
     run = site.play(path, swarm_archive=archive)
     assert "Could not send the archive to m2" in run.output
     assert "swarm_history" not in modules_of(site, "m2")
+
+
+@pytest.mark.parametrize(("named", "is_sent"), [("", False), ("m2", True)])
+def test_a_host_of_the_workers_group_opens_the_repository_of_archives_only_if_it_is_named(site, named, is_sent):
+    site.world.add_swarm(RED, ["m1", "m2"])
+    site.world.hosts["m2"]["group"] = "swarm_workers"
+    place = {"repository": "/srv/archives", "password": "opens every archive"}
+    path = site.controller / "own.yml"
+    path.write_text(json.dumps([{"hosts": "m2", "gather_facts": False, "roles": ["quorate.swarm.history"]}]))
+    site.play(path, swarm_archive="latest", swarm_archive_restic=place, swarm_archive_on=named)
+    assert (place["password"] in json.dumps(sent_to(site, "m2"))) == is_sent

@@ -1697,6 +1697,17 @@ releases:
   2.0.0:
     changes:
       breaking_changes:
+        - A directory in ``swarm_copies`` gets encrypted archives, named ``NAME.age``.
+          Set ``swarm_backup_password``, and install ``pyrage`` on the controller.
+          For a script that reads plain archives, set ``encrypt`` to false in that
+          destination. The same holds for ``swarm_archive_copy`` with ``directory``.
+          Earlier plain archives stay until retention removes them.
+        - A host that is only in the workers' group gets no unlock key from the inventory
+          or the escrow, no archive and no manager token. If you have promoted one
+          by hand, move it to the managers' group.
+        - A worker can be the ``host`` only of an encrypted directory in ``swarm_copies``.
+          Move any other destination to another host, and replace the credentials
+          that the worker had.
         - Four roles are gone, which Ansible reports only as not found. Replace ``fetch_archive``
           by the modules ``swarm_archive_fetch`` and ``swarm_archive_copy``, ``membership``
           by ``swarm_member``, ``metrics`` by ``swarm_metrics_directory`` or ``swarm_metrics``,
@@ -1761,14 +1772,33 @@ releases:
         - backup - with ``swarm_data_repository``, a success does not renew the heartbeat
           in the inventory, which belongs to ``backup_data``. Schedule ``backup_data``.
           To monitor ``backup`` too, give it its own URL with ``-e @FILE``.
+        - backup_data - each host has its own restic repository, so the first backup
+          uploads all data once more. Run ``prepare``, which says how much room that
+          needs. Release 1.5.0 cannot read the new points. Scripts that use restic
+          take the ``store`` of a copy from the manifest, and need ``--tag quorate-swarm-point``
+          with ``latest``.
+        - backup_data - no password is generated any more, because every copy of the
+          directory contained it. Set ``swarm_backup_password``, unless each repository
+          has its own ``password``. The first backup moves a directory to it, and
+          deletes the file ``password``; delete it from your mirrors too. A ``password_file``
+          inside the repository is refused; move it.
+        - health - a worker with archives that are not encrypted is the error ``archives_on_worker``.
+          To move them off a former manager, run ``remove_node`` with ``remove_node_archives_only=true``.
         - list_backups - a place that cannot be read fails the run, after the rest
           is listed. To accept an incomplete list, set ``list_backups_require_all=false``.
+        - repair - a repair that drops committed log entries replaces both join tokens.
+          Update stored tokens afterwards.
+        - restore - if the inventory lists workers, the nodes of the backup that it
+          lacks are removed. Add them to the inventory, or name them in ``restore_keep_nodes``.
         - restore, replay - ``swarm_data_points`` also replaces the data of a surviving
           node, which is set aside. Check the volumes that you have restored this
           way with an earlier release, because they kept their content.
         - restore, replay - ``swarm_data_take_backup`` with ``all``, a stack or a
           service no longer replaces data that may be newer than the backup, as in
           a copied data root. To replace it, give its exact volume or path.
+        - restore, swarm_restore - both join tokens are replaced before the manager
+          admits a join. Update stored tokens after a restore, or set ``restore_rotate_join_tokens=false``
+          (``rotate_join_tokens`` of the module).
         - schedule - a job for root is refused if its backups would go to root's ``~``
           instead of yours. Set ``schedule_user``, or use an absolute path.
         - schedule - if you run it in a directory with ``ansible.cfg`` above the inventory,
@@ -1778,6 +1808,14 @@ releases:
           nightly timer, which it replaces. If ``swarm_copies`` has a destination
           away from the controller, it asks for a second timer that runs ``backup``.
           With ``schedule_trial=false``, the run may ask for ``schedule_playbook``.
+        - swarm_data_repository - the nodes reach every backend through the controller,
+          which needs ``rclone``, and remote forwarding in their sshd. Replace the
+          credentials that they have had. To keep direct access, give each host its
+          own ``node_environment``.
+        - verify_backup - ``verify_backup_host`` refuses a worker. Remove it from
+          your schedules and jobs, so that each node verifies its own data. A worker
+          that has verified a backup has seen the archive and the unlock key; run
+          ``renew_trust``, and change the secrets.
       bugfixes:
         - All modules - a malformed or oversized label, record, manifest or reply
           of restic gives an error with its cause instead of a traceback. ``docs/reference/archive_format.md``
@@ -1793,6 +1831,10 @@ releases:
           plans, progress and verdicts to stderr.
         - Updating a service with an old API version no longer removes the settings
           which that version lacks.
+        - With ansible-core 2.22, a destination on another host was written and read
+          on the controller if it followed one on the controller in ``swarm_copies``.
+          Check that each host has its archives, and delete the stray directory on
+          the controller.
         - backup, backup_data, verify_backup - report an invalid option to the heartbeat,
           like any other failure.
         - drain_managers - move no task to a manager that is drained next.
@@ -1822,13 +1864,24 @@ releases:
         - swarm_info - ``await_services`` knows all errors of a missing image, and
           no longer waits for its timeout.
       minor_changes:
+        - A restic repository in ``swarm_copies`` or ``swarm_archive_restic`` needs
+          no password of its own. The controller then opens it with ``swarm_backup_password``.
+        - Plain and encrypted archives in one directory share their retention.
+        - backup - moves earlier archives from ``swarm_backup_former_passwords`` to
+          the current password.
         - backup - the verdict counts the services whose volumes it has not stored.
         - backup, backup_data, verify_backup - report failures to ``swarm_heartbeat_failure_url``,
           unchanged, if it is set.
         - backup_data - new data that cannot fit into the repository is refused before
           anything is paused.
+        - prepare - list what must be done before the next backup, and move all repositories
+          from ``swarm_backup_former_passwords`` to the current password.
         - swarm_accepted_findings - ``recovery_gap:SERVICE:NAME`` accepts one gap
           of one service.
+        - swarm_restore - new options ``remove_nodes`` and ``replaced_nodes``, and
+          the return value ``nodes``.
+        - swarm_unlock_key - new options ``raft_key`` and ``former_raft_key``, and
+          the return value ``key_file.raft_key``.
       release_summary: Backups protect by default, and a run that leaves a service
         unprotected fails. The controller needs Python 3.15, and the deprecated names
         are gone. Read the porting guide before you upgrade.
@@ -1844,6 +1897,29 @@ releases:
         - swarm_restore - the options ``lend_address``, ``interface`` and ``prefix``,
           and the return value ``lent``. Use ``move_address``.
         - swarm_unlock_key - the option ``known_keys``. Use ``unlock_keys``.
+      security_fixes:
+        - A copy of a directory in ``swarm_copies`` no longer reveals the secrets
+          of the swarm.
+        - A killed run leaves no password or key on a node. Modules are pipelined
+          unless sudo needs a terminal or logs its input, and otherwise delete their
+          own file. Run ``prepare`` to delete what earlier releases have left.
+        - backup_data - a node can no longer read or delete the backups of other hosts.
+        - remove_node - move the archives of a removed manager to another manager,
+          and record the removal in the swarm, so that the host cannot read the backups
+          of its successor.
+        - renew_trust - the raft key of each manager is replaced too. Before, an old
+          archive and its unlock key decrypted later archives. Repeat a rotation that
+          followed a leak, with ``renew_trust_older_than=0``.
+        - restore - a restore made revoked join tokens and removed nodes valid again.
+          If you have restored a swarm after revoking either, check ``docker node
+          ls``, and run ``renew_trust``.
+        - verify_backup - each node verifies its own data, and only a manager gets
+          the archive and the unlock key. One run covers several swarms with different
+          repositories.
     fragments:
+      - archives.yml
+      - hosts.yml
       - porting-guide.yml
+      - revoked-stays-revoked.yml
+      - stores.yml
     release_date: '2027-01-08'

@@ -30,8 +30,8 @@ class _SameThread(concurrent.futures.Executor):
     def __init__(self, workers):
         pass
 
-    def submit(self, function):
-        result = function()
+    def submit(self, function, *arguments):
+        result = function(*arguments)
         return types.SimpleNamespace(result=lambda: result)
 
     def map(self, function, values):

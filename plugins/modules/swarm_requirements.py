@@ -84,7 +84,7 @@ environment: {description: Path of the virtual environment. Null if the host has
 environment_changed: {description: "Whether the environment was created, changed or removed.", returned: success, type: bool}
 machine: {description: The architecture of the host., returned: success, type: str, version_added: 1.2.0}
 restic: {description: Where a given restic was installed. Empty if none was., returned: success, type: str, version_added: 1.2.0}
-leftovers: {description: Files of this collection that killed runs had left in Ansible's temporary directories., returned: success, type: list, elements: str, version_added: 2.0.0}
+leftovers: {description: The temporary files that killed runs had left., returned: success, type: list, elements: str, version_added: 2.0.0}
 limitations: {description: Unsupported setups and missing recommended programs., returned: success, type: list, elements: str}
 """
 

@@ -86,9 +86,10 @@ def test_restore_surveys_reach_the_repository_with_optional_answers_left_empty(s
     if job == "restore_data":
         answers["restore_data"] = "service/db"
     answers.update(swarm_recovery_point="latest", swarm_data_repository={"repository": "s3:store/bucket"})
+    site.variables["swarm_backup_password"] = ""
     run = site.play(EXAMPLES / f"awx/{job}.yml", **answers)
     assert run.status != 0
-    assert "it has no password" in run.output, run.output
+    assert "swarm_backup_password is not set" in run.output, run.output
 
 
 def test_playbook_of_a_repository_with_groups_of_its_own(site: Site) -> None:

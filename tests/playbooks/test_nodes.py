@@ -48,6 +48,9 @@ def test_a_node_whose_host_cannot_leave_gets_back_what_it_had(site: Site) -> Non
     run, said = play(site, "remove_node", node="m3", confirmed=True)
     assert run.status != 0
     assert "Could not remove m3" in said and "the disk is full. It has its previous role and availability." in said
+    # The removal is recorded first, so that no kill can lose it. The host then only begins a new store.
+    [label] = site.world.swarms[RED].pop("labels")
+    assert label.startswith("quorate.swarm.repository.removed.")
     assert site.everything() == before
 
 

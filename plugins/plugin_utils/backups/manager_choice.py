@@ -36,6 +36,7 @@ class ManagerChoice:
     reason: str = ""  #: why `auto` has chosen a hot backup
     peer: str = ""  #: the manager that makes a leader step down first
     impact: tuple[str, ...] = ()  #: what the stop will do to the applications
+    ports: tuple[str, ...] = ()  #: the published ports that it closes on the manager
     shared: tuple[str, ...] = ()  #: the shared storage of the manager
 
 
@@ -129,6 +130,7 @@ def _choose_cold(
         "cold",
         peer=peer,
         impact=tuple(chosen.impact.lines()),
+        ports=tuple(map(str, chosen.impact.ports)),
         shared=tuple(shared_volumes(workloads, chosen.info.node_id)),
     )
 

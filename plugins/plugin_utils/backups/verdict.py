@@ -66,7 +66,8 @@ def _effects(choice: ManagerChoice, backup: BackupResult, services: str) -> str:
     if choice.method == "hot":
         return f"Docker was not stopped, because {choice.reason}." if choice.reason else "Docker was not stopped."
     outages = "".join(f", and {outage.name} for {outage.seconds} s" for outage in backup.interrupted or ())
-    return f"Docker was stopped there for {backup.downtime or 0:.1f} s{outages}. {services}".rstrip()
+    ports = f" That closed {', '.join(choice.ports)} on this host." if choice.ports else ""
+    return f"Docker was stopped there for {backup.downtime or 0:.1f} s{outages}.{ports} {services}".rstrip()
 
 
 def _unstored_volumes(play: Play, choice: ManagerChoice) -> t.Iterator[str]:

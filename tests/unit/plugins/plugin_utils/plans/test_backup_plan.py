@@ -327,3 +327,10 @@ def test_auto_stops_a_manager_without_the_task_of_a_host_port() -> None:
 def test_the_plan_of_a_cold_backup_names_the_ports_that_close() -> None:
     answer = backup.plan(play_of(with_port("ingress", "w1")))
     assert answer.methods == {"m2": "cold"} and "8080/tcp (web)" in answer.lines[1]
+
+
+@pytest.mark.parametrize(("mode", "is_named"), [("ingress", True), ("host", False)])
+def test_the_verdict_of_a_cold_backup_names_the_ports_that_it_has_closed(mode: str, is_named: bool) -> None:
+    verdict = "\n".join(told(with_port(mode, "w1"), {"m2": MADE}).verdict)
+    assert "Docker was stopped there" in verdict
+    assert ("That closed 8080/tcp (web) on this host." in verdict) == is_named

@@ -111,6 +111,6 @@ def _upgrade_steps(catalog: Catalog) -> t.Iterator[str]:
         yield f"after the next backup, delete the file password from every mirror of {repository.label}: it would open the new backups there"
     if not repository.is_copy:
         yield (
-            "run schedule again for each timer, with --vault-password-file in schedule_arguments if the password is in a vault. "
+            "run schedule again for each timer, which must be able to open the vault with the password. "
             "Its trial finds what a night would refuse, such as a worker that verifies"
         )

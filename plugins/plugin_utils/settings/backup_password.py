@@ -61,8 +61,8 @@ def missing_password(attempted: str) -> Refused:
     """Return the refusal of a run that would store something outside a manager, and has nothing to encrypt it with."""
     remedy = (
         "Make a password, and keep a copy outside the controller: nothing can be restored without it. This command "
-        f"puts one into a vault, and shows it. Run it in the directory of the inventory, or else add "
-        f"-e @{_VAULT} to each run: {_MAKE_PASSWORD}"
+        f"puts one into a vault, and shows it. Run it in the directory of the inventory. Otherwise each run needs "
+        f"that file as extra variables: {_MAKE_PASSWORD}"
     )
     return Refused(attempted, f"{PASSWORD} is not set", remedy)
 

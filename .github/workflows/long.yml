@@ -24,6 +24,8 @@ jobs:
           - integration
           - data-backup
           - data-restore
+          - privacy
+          - upgrade
           - images
           - data-size
           - data-move

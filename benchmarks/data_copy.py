@@ -22,17 +22,20 @@ from pathlib import Path
 from common import MEGABYTE, Bench, Series, execute
 from data_retention import STORE, create, identifier
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying, storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import copying, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.data_snapshots import (
+    DATA_TAG,
+    SEALING_TAG,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import (
     Ledger,
     PointArchive,
     created_of,
     tags_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
 
 DEFAULT_ROUNDS = 3

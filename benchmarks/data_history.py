@@ -21,22 +21,25 @@ from common import Bench, Series, execute
 from data_retention import STORE, identifier
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental import timestamps
-from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental.changes_copy import ChangesCopy
-from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import Location
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.upload import Item, Uploads
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.locations import Location
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backup_data.changes_copy import ChangesCopy
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backup_data.upload import Item, Uploads
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.excludes import NOTHING
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.data_snapshots import (
+    DATA_TAG,
+    SEALING_TAG,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import (
     Ledger,
     Point,
     Review,
     created_of,
     tags_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
 
 FILES = 30_000

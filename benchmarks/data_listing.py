@@ -17,17 +17,21 @@ from pathlib import Path
 from common import Bench, Series
 from data_retention import STORE, SnapshotWriter, create, identifier
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import (
+    POINTS,
+    VOLUMES,
+    Repository,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.data_snapshots import (
     DATA_TAG,
     SEAL_TAG,
     SEALING_TAG,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, tags_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import read_overview
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.backup_lists import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Ledger, tags_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification.backup_lists import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification.overview import read_overview
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
 
 DEFAULT_ROUNDS = 3

@@ -19,7 +19,7 @@ from typing import Any
 from common import MEGABYTE, Bench, execute, forget_connections, playbook, tasks_of
 from helpers import databases
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import (
     POINTS,
     VOLUMES,
     derive_password,

@@ -17,12 +17,12 @@ from common import Bench, Series
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo, VolumeInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.readiness.forecast import forecast
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore_data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore_data import planner as restore_data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.readiness.forecast import forecast
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.results import ChosenPoint
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import CREATED, NODES, app, data_play, mount, stored
 
 FEW, MANY = 30, 300

@@ -20,8 +20,8 @@ from common import MEGABYTE, Bench, Series
 from distant_s3 import distant_proxy
 from helpers.s3 import s3_server_at
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import derive_password
+from ansible_collections.quorate.swarm.plugins.module_utils.data.store.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import derive_password
 from ansible_collections.quorate.swarm.tests.unit.stored_hosts import StoredHosts
 from quorate_lab import state
 

@@ -21,16 +21,24 @@ from common import Bench, Series
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import store_for
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import (
+    POINTS,
+    VOLUMES,
+    Repository,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.stores import store_for
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.data_snapshots import (
     DATA_TAG,
     SEAL_TAG,
     SEALING_TAG,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, created_of, tags_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import POINT_TAG, Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import (
+    Ledger,
+    created_of,
+    tags_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import POINT_TAG, Catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import point_of
 
 DEFAULT_ROUNDS = 1

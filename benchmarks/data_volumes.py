@@ -26,9 +26,13 @@ from distant_s3 import DistantProxy, S3Request, distant_proxy
 from helpers.s3 import BUCKET, newest_rclone, s3_server
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment, moment_text
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, point_id
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import (
+    POINTS,
+    VOLUMES,
+    Repository,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Point, point_id
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.backup_node import weaken_key
 from quorate_lab import Lab, conda
 

@@ -19,9 +19,9 @@ from pathlib import Path
 from common import Bench, Series, playbook
 from helpers.backup import create_service
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import PROBATION
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications import phases
-from ansible_collections.quorate.swarm.plugins.plugin_utils.applications.check import Expected
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.running_tasks import PROBATION
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarm.applications import phases
+from ansible_collections.quorate.swarm.plugins.plugin_utils.swarm.applications.check import Expected
 from ansible_collections.quorate.swarm.tests.unit.application_swarms import healthy_swarm, play_of
 from quorate_lab import Lab
 

@@ -17,8 +17,8 @@ from typing import Any
 from common import Bench, Series
 from metered import MeteredSwarm
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 
 DEFAULT_ROUNDS = 3
 MANY = 60

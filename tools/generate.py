@@ -5,7 +5,7 @@
 
 From roles/NAME/meta/argument_specs.yml, the defaults and typed options of each role, its description for Galaxy, and the table in its README.
 From plugins/module_utils/engine/releases.py, the table in docs/reference/engine_defects.md.
-From plugins/plugin_utils/settings/removed_names.py, the table in docs/reference/removed_names.md.
+From plugins/plugin_utils/framework/settings/removed_names.py, the table in docs/reference/removed_names.md.
 
 Usage: .venv/bin/python tools/generate.py [--check]
 
@@ -101,7 +101,7 @@ def defects() -> str:
 
 def removed_variables() -> str:
     """The table of the removed variables, with one row for each replacement."""
-    from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import REMOVED
+    from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.removed_names import REMOVED
 
     by_replacement = collections.defaultdict(list)
     for name, removed in sorted(REMOVED.items()):
@@ -137,9 +137,11 @@ def main() -> int:
         if role.name != "swarm":  # its defaults would apply only to those steps of a run that include it
             files[role / "defaults/main.yml"] = defaults(role.name, options)
         files[role / "README.md"] = with_table(role / "README.md", table(options))
-        if role.name == "swarm" or any((ROOT / "plugins/plugin_utils/plans").glob(f"{role.name}*")):
+        if role.name == "swarm" or any((ROOT / "plugins/plugin_utils/operations").glob(f"{role.name}*")):
             read = options if role.name == "swarm" else specs["main"]["options"]
-            files[ROOT / f"plugins/plugin_utils/planning/options/{role.name}.py"] = options_source(role.name, read)
+            files[ROOT / f"plugins/plugin_utils/framework/planning/options/{role.name}.py"] = options_source(
+                role.name, read
+            )
     page = ROOT / "docs/reference/engine_defects.md"
     files[page] = with_table(page, defects())
     page = ROOT / "docs/reference/removed_names.md"

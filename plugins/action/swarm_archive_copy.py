@@ -19,50 +19,52 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations import shares_password
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_copy import ArchiveCopyResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import encryption
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.archive_transfer import (
+    HostDirectory,
+    checksum_of,
+    runs_on_controller,
+    upload,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.ansible_internals import (
+    keep_remote_tmp,
+    remove_remote_tmp,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.become import disable_become_on_controller
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.garbage_collection import (
+    pause_garbage_collection,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.temporary_directories import (
+    create_temporary_directory,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings import listed_workers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.backup_password import (
+    backup_password,
+    former_passwords,
+    missing_password,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.module_options import module_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.persistence import volatile_refusal
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives import encryption
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.copies import (
     allows_become,
     entry_at,
     is_encrypted,
     local_path,
     place_options,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.reencryption import reencrypt
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.reencryption import reencrypt
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.shared_repository import (
     move_repository,
     reading_options,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.transit import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.sheet.page import recovery_sheet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.transit import (
     decrypt_archive,
     encrypt_archive,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import (
-    HostDirectory,
-    checksum_of,
-    runs_on_controller,
-    upload,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import (
-    keep_remote_tmp,
-    remove_remote_tmp,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.garbage_collection import pause_garbage_collection
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
-    create_temporary_directory,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import listed_workers
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.backup_password import (
-    backup_password,
-    former_passwords,
-    missing_password,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import volatile_refusal
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 
 class ActionModule(PrivateAction):

@@ -24,28 +24,27 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
-    allows_become,
-    entry_at,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import reading_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.archive_transfer import (
     download,
     host_of_task,
     runs_on_controller,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.ansible_internals import keep_remote_tmp
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.become import disable_become_on_controller
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.garbage_collection import pause_garbage_collection
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.ansible_internals import keep_remote_tmp
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.become import disable_become_on_controller
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.garbage_collection import (
+    pause_garbage_collection,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.temporary_directories import (
     create_temporary_directory,
     is_temporary,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import listed_workers
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings import listed_workers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.copies import allows_become, entry_at
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.shared_repository import reading_options
 
 
 class ActionModule(PrivateAction):

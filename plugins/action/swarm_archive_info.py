@@ -19,23 +19,20 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import stored_archives
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchive, StoredArchives
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import (
-    allows_become,
-    entry_at,
-)
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.encryption import decrypt, known_passwords
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.shared_repository import reading_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.archive_transfer import (
     HostDirectory,
     runs_on_controller,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.options.swarm import SwarmOptions
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.first_contact import FirstContactAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.options.swarm import SwarmOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.temporary_directories import (
     create_temporary_directory,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.copies import allows_become, entry_at
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.encryption import decrypt, known_passwords
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.shared_repository import reading_options
 
 
 class ActionModule(FirstContactAction):

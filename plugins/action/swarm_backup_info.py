@@ -25,13 +25,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArc
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import check
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.encryption import decrypt, known_passwords
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.archive_transfer import HostDirectory
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import ModuleAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.archive_transfer import HostDirectory
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.module_action import ModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.temporary_directories import (
     create_temporary_directory,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.encryption import decrypt, known_passwords
 
 
 class ActionModule(ModuleAction):

@@ -8,17 +8,17 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.first_contact import FirstContactAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.forward import keep_alive
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.first_contact import FirstContactAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.persistence import require_persistent
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.node_task import NodeTask, run_with_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.forward import keep_alive
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repositories import (
     main_repository,
     repository_in_use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.transfer_progress import follow_node
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.node_task import NodeTask, run_with_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.transfer_progress import follow_node
 
 
 class ActionModule(FirstContactAction):

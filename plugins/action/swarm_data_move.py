@@ -14,9 +14,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.address import LOOPB
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import size_text
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import ModuleAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import forward
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.module_action import ModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access import forward
 
 _RELAY = "relay the data through the controller"
 _OPEN_A_PORT = "Open a TCP port from the target to the source, and name it in move_data_port"

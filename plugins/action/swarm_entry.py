@@ -12,24 +12,28 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.play_shape import (
     Attendance,
     check_groups,
     check_ignored_errors,
     check_keywords,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.hidden_values import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.hidden_values import (
     host_variables_of_play,
     wrapper_options,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.removed_names import (
     refuse_removed,
     removed_names_of_hosts,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import ENTRY, Settings, is_unanswered
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import SHARED_ROLE, options_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.unread_variables import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import (
+    ENTRY,
+    Settings,
+    is_unanswered,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import SHARED_ROLE, options_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.unread_variables import (
     describe_unread,
     project_directories,
 )

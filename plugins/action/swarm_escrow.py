@@ -16,10 +16,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadEsc
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.keys import parse_unlock_keys
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
 from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow import EscrowResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow, escrow_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow_entries import merge_entries
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow import Escrow, escrow_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow_entries import merge_entries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
 
 ARGUMENTS: dict[str, t.Any] = {
     "cluster_id": {"type": "str"},

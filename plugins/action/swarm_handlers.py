@@ -11,7 +11,7 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
 
 
 class ActionModule(ActionBase):

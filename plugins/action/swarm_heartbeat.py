@@ -12,22 +12,22 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import has_data_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat import Signal, monitor_for
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.heartbeat_verdict import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.heartbeat import Signal, monitor_for
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.heartbeat_verdict import (
     OPERATIONS,
     failure_reason,
     good_hosts,
     is_served,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.heartbeat_urls import (
     UNREADABLE,
     VARIABLE,
     host_variables,
     urls_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repositories import has_data_repository
 
 ARGUMENTS: Json = {"operation": {"type": "str", "required": True, "choices": list(OPERATIONS)}}
 _LINES = {

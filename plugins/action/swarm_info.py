@@ -12,7 +12,7 @@ import time
 import typing as t
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.module_action import ModuleAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.module_action import ModuleAction
 
 
 class ActionModule(ModuleAction):

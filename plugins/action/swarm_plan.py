@@ -18,42 +18,47 @@ from ansible.template import Templar
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options, flow, is_plain
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import missing_confirmation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.confirming_command import (
-    repeated_command,
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import missing_confirmation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.confirming_command import repeated_command
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.default_output import (
+    VERDICT_FOLLOWS,
+    DefaultOutput,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.default_output import VERDICT_FOLLOWS, DefaultOutput
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.digest import (
     DIGEST,
     SUMMARY_IS_ACTIVE,
     Digest,
     digest_of,
     names_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import (
     CONFIRMATION_REQUIRED,
     present,
     printable,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import delegation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning import delegation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import (
     NO_ANSWER,
     MissingInput,
     NextStep,
     Play,
     RawResult,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import PlannerPhase, Scope, short_name
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_settings import for_subject, read_settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.play_shape import Attendance
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.printed_commands import PrintedCommands
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import BORROWED, Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import (
-    HOST_VARIABLES,
-    SHARED_ROLE,
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.planner import (
+    PlannerPhase,
+    Scope,
+    short_name,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.play_settings import (
+    for_subject,
+    read_settings,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.play_shape import Attendance
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.printed_commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import BORROWED, Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import HOST_VARIABLES, SHARED_ROLE
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.spelling import (
     check_extra_vars,
     warn_of_misspellings,
 )
@@ -68,7 +73,7 @@ ONLY_HOSTS = "__swarm_only_hosts"
 _CONFIGURING_HOSTS = frozenset(
     "bootstrap bring_nodes_back move_manager recover_quorum rejoin_manager repair restore".split()
 )
-PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.plans"
+PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
 
 
 class ActionModule(ActionBase):

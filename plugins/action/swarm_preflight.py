@@ -10,8 +10,8 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import inspect
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.preflight import inspect
 
 ARGUMENTS: Json = {
     "role": {"type": "str", "default": ""},

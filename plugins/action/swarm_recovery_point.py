@@ -18,35 +18,37 @@ from ansible.utils.display import Display
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.severity import severities_entry
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.setup_review import review_setup
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.sheet.page import recovery_sheet
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import printable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.temporary_directories import (
+    create_temporary_directory,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.persistence import require_persistent
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.setup_review import review_setup
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.sheet.page import recovery_sheet
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repositories import (
     all_other_repositories,
     main_repository,
     other_repositories,
     repository_in_use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying, storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import is_id
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.readiness import Readiness
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal import pruning
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import RecordedResults, StoredPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import ALLOW_NEW, Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence, reading, sharing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import printable
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.temporary_directories import (
-    create_temporary_directory,
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import copying, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice import history
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.points import is_id
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.readiness import Readiness
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.verification_record import (
+    VerificationRecord,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.persistence import require_persistent
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.removal import pruning
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.results import RecordedResults, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import ALLOW_NEW, Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification import evidence, reading, sharing
 
 ARGUMENTS: Json = {
     "step": {

@@ -12,19 +12,19 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repositories import (
     USE_COPY,
     copies_of,
     main_repository,
     repository_in_use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import MAIN, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import MAIN, Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification.overview import (
     Overviews,
     RepositoryOverview,
     read_overview,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 ARGUMENTS: Json = {
     "with_copies": {"type": "bool", "default": True},

@@ -11,8 +11,8 @@ from ansible.plugins.action import normal
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.restic_release import fetch_restic
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.restic_release import fetch_restic
 
 
 class ActionModule(PrivateAction, normal.ActionModule):

@@ -12,25 +12,30 @@ import typing as t
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.private_action import PrivateAction
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import has_data_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.console import print_line
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.invocation import Invocation
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.removed_names import (
+    refuse_removed,
+    removed_names,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.unread_variables import (
+    project_directories,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.invocation import Invocation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.preflight import (
     foresee_data_repository,
     given_settings,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.trial import (
     BACKUP,
     BACKUP_DATA,
     ScheduleTrial,
     findings_of,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.removed_names import refuse_removed, removed_names
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.unread_variables import project_directories
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repositories import has_data_repository
 
 
 class ActionModule(PrivateAction):

@@ -9,8 +9,8 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.default_output import DefaultOutput
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import SUMMARY_IS_ACTIVE
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.default_output import DefaultOutput
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.digest import SUMMARY_IS_ACTIVE
 
 
 class ActionModule(ActionBase):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Passes Ansible's events to plugin_utils/output/summary.py, and its lines to the terminal."""
+"""Passes Ansible's events to plugin_utils/framework/output/summary.py, and its lines to the terminal."""
 
 from __future__ import annotations
 
@@ -57,16 +57,20 @@ from pathlib import Path
 from ansible import context
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.digest import DIGEST, SUMMARY_IS_ACTIVE, Digest
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.digest import (
+    DIGEST,
+    SUMMARY_IS_ACTIVE,
+    Digest,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import (
     CONFIRMATION_REQUIRED,
     printable,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.screen import COLORS, Tone
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.summary import Progress, RunningTask
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import message_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime import ansible_internals
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.screen import COLORS, Tone
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.summary import Progress, RunningTask
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.outcome import message_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
 
 _COLLECTION = Path(__file__).resolve().parents[2]
 #: Actions that do no work on a host, or print by themselves.

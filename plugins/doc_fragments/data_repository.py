@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The documentation of REPOSITORY_OPTIONS in data/repository.py, and of DOWNLOAD_OPTIONS in operations/data/download.py."""
+"""The documentation of REPOSITORY_OPTIONS in data/store/repository.py, and of DOWNLOAD_OPTIONS in operations/downloads/download.py."""
 
 from __future__ import annotations
 

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.template_functions import in_templates
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.template_functions import in_templates
 
 #: The filters, by the module with the function that each of them is.
 FILTERS = {
     "module_utils.engine.quorum": ("fault_tolerance", "majority", "manager_layout"),
-    "plugin_utils.health.queries": ("swarm_query", "unmet_expectations"),
+    "plugin_utils.swarm.health.queries": ("swarm_query", "unmet_expectations"),
 }
 
 

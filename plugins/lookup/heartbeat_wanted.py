@@ -35,8 +35,8 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import is_wanted
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.heartbeat_urls import is_wanted
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
 
 
 class LookupModule(LookupBase):

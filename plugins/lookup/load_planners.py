@@ -36,7 +36,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-_PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.plans"
+_PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
 #: The planners that a role uses besides its own, without entering their roles.
 _FURTHER_PLANNERS = {
     "maintain": ("health",),

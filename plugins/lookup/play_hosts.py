@@ -55,9 +55,9 @@ from ansible import context
 from ansible.errors import AnsibleTemplatePluginError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.play_hosts import HostChoice
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.spelling import check_extra_vars
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.play_hosts import HostChoice
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.spelling import check_extra_vars
 
 #: Options of ansible-playbook that run nothing, and are often used without an inventory.
 _INSPECTIONS = ("syntax", "listhosts", "listtasks", "listtags")

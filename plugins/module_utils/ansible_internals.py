@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every use of ansible-core's private API in modules.
 
-The controller's uses are in plugin_utils/runtime/ansible_internals.py.
+The controller's uses are in plugin_utils/framework/runtime/ansible_internals.py.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turn typed values into the JSON of a task result. plugin_utils/planning/decoding.py reads them back."""
+"""Turn typed values into the JSON of a task result. plugin_utils/framework/planning/decoding.py reads them back."""
 
 from __future__ import annotations
 

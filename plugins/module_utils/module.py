@@ -19,12 +19,12 @@ from .engine.activation_guard import ActivationGuard
 from .engine.client import Engine
 from .engine.survey import DECISIVE
 from .errors import SwarmError, Unreachable, Unsettled, failure
-from .host.addresses import HostAddress, host_addresses
 from .host.critical import Steps
 from .host.daemon import Daemon
 from .host.data_root import state_directory
-from .host.requirements import search_path
+from .host.network.addresses import HostAddress, host_addresses
 from .host.runner import Runner
+from .host.software.requirements import search_path
 from .host.task_files import remove_own_file
 from .severity import severities_entry
 from .state.directory import StateDir

@@ -93,8 +93,8 @@ import typing as t
 from ..module_utils.address import host_of
 from ..module_utils.argspec import DAEMON, DOCKER
 from ..module_utils.errors import Refused
-from ..module_utils.host.addresses import HostAddress
 from ..module_utils.host.daemon import has_systemd
+from ..module_utils.host.network.addresses import HostAddress
 from ..module_utils.module import Host, run
 from ..module_utils.operations.nodes.temporary_address import DEFAULT_LIFETIME, TemporaryAddress, remove_address
 from ..module_utils.results.address import AddressResult, AddressState

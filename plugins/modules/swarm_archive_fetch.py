@@ -125,7 +125,7 @@ from ..module_utils.archive.listing import describe, renamed_archives
 from ..module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ..module_utils.archive.packing import pack
 from ..module_utils.archive.places import ONE_PLACE, PLACE_ARGUMENTS, Directory, Place, place_of
-from ..module_utils.archive.signatures import Format, format_of
+from ..module_utils.archive.readers.signatures import Format, format_of
 from ..module_utils.errors import CopyFailed
 from ..module_utils.host.files import remove_leftovers, translate_os_errors, write_atomically
 from ..module_utils.module import Host, run

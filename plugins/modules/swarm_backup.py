@@ -193,7 +193,7 @@ import contextlib
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, ESCROW, VOLUMES, WAIT
-from ..module_utils.data.lock import hold_data_lock
+from ..module_utils.data.volumes.lock import hold_data_lock
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups.backup import Backup
 from ..module_utils.results.backup import BackupResult

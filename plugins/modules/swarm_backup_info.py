@@ -239,7 +239,7 @@ from ..module_utils.archive.listing import archives_with_password, describe, lis
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, WAIT
 from ..module_utils.engine.private import require_programs
 from ..module_utils.host.data_root import state_directory
-from ..module_utils.host.packages import package_manager
+from ..module_utils.host.software.packages import package_manager
 from ..module_utils.module import Host, run
 from ..module_utils.operations.backups import check
 from ..module_utils.results.backup_info import BackupInfo

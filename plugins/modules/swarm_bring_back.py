@@ -211,7 +211,7 @@ settings:
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, VOLUMES, WAIT
-from ..module_utils.engine.host_storage import HOST_STORAGE
+from ..module_utils.engine.services.host_storage import HOST_STORAGE
 from ..module_utils.module import run
 from ..module_utils.operations.objects.bring_back import BringBack
 from ..module_utils.operations.objects.replay import Replay

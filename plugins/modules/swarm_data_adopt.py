@@ -41,7 +41,7 @@ renamed: {description: The new name of each renamed volume., returned: success, 
 
 from ..module_utils.argspec import DAEMON, DOCKER
 from ..module_utils.module import run
-from ..module_utils.operations.data.adopt import adopt
+from ..module_utils.operations.restore_data.adopt import adopt
 
 
 def main() -> None:

@@ -73,11 +73,11 @@ severities:
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, VOLUMES, WAIT
-from ..module_utils.data.repository import REPOSITORY_OPTIONS
-from ..module_utils.engine.host_storage import HOST_STORAGE
+from ..module_utils.data.store.repository import REPOSITORY_OPTIONS
+from ..module_utils.engine.services.host_storage import HOST_STORAGE
 from ..module_utils.module import run
-from ..module_utils.operations.data.arrival import run_arrival
-from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
+from ..module_utils.operations.downloads.download import DOWNLOAD_OPTIONS
+from ..module_utils.operations.restore_data.arrival import run_arrival
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "choices": ["restored", "released", "waived"], "required": True},

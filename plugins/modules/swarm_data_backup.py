@@ -302,11 +302,11 @@ steps: {description: The C(step) and the C(seconds) of each phase., returned: al
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, WAIT
-from ..module_utils.data.locations import DATA_OPTIONS
-from ..module_utils.data.lock import RUN_OPTION
-from ..module_utils.data.repository import REPOSITORY_OPTIONS
+from ..module_utils.data.store.repository import REPOSITORY_OPTIONS
+from ..module_utils.data.volumes.locations import DATA_OPTIONS
+from ..module_utils.data.volumes.lock import RUN_OPTION
 from ..module_utils.module import run
-from ..module_utils.operations.data.backup import DataBackup
+from ..module_utils.operations.backup_data.backup import DataBackup
 
 DATA: dict[str, t.Any] = {
     **DATA_OPTIONS,

@@ -75,10 +75,10 @@ has_owners: {description: Whether the files have their former owners., returned:
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER
-from ..module_utils.data.repository import REPOSITORY_OPTIONS
+from ..module_utils.data.store.repository import REPOSITORY_OPTIONS
 from ..module_utils.module import run
-from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
-from ..module_utils.operations.data.extract import Extraction
+from ..module_utils.operations.downloads.download import DOWNLOAD_OPTIONS
+from ..module_utils.operations.restore_files.extract import Extraction
 
 ARGUMENTS: dict[str, t.Any] = {
     "name": {"type": "str", "required": True},

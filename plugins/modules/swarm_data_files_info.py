@@ -59,9 +59,9 @@ size: {description: Bytes of all regular files among them., returned: success, t
 
 import typing as t
 
-from ..module_utils.data.repository import REPOSITORY_OPTIONS, DataRepository
+from ..module_utils.data.store.repository import REPOSITORY_OPTIONS, DataRepository
 from ..module_utils.module import Host, run
-from ..module_utils.operations.data.stored_files import list_files
+from ..module_utils.operations.restore_files.stored_files import list_files
 from ..module_utils.parsing.volume_paths import relative_paths
 from ..module_utils.results.data_files import StoredFiles
 

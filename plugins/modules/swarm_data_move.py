@@ -155,8 +155,8 @@ set_aside: {description: The volumes and paths with data that was set aside., re
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, WAIT
-from ..module_utils.data.locations import DATA_OPTIONS
-from ..module_utils.data.lock import RUN_OPTION
+from ..module_utils.data.volumes.locations import DATA_OPTIONS
+from ..module_utils.data.volumes.lock import RUN_OPTION
 from ..module_utils.module import run
 from ..module_utils.operations.moving.node_steps import take_step
 

@@ -292,13 +292,13 @@ severities:
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, WAIT
-from ..module_utils.data.locations import DATA_OPTIONS
-from ..module_utils.data.lock import RUN_OPTION
-from ..module_utils.data.repository import REPOSITORY_OPTIONS
-from ..module_utils.data.routes import ROUTE_OPTION
+from ..module_utils.data.files.routes import ROUTE_OPTION
+from ..module_utils.data.store.repository import REPOSITORY_OPTIONS
+from ..module_utils.data.volumes.locations import DATA_OPTIONS
+from ..module_utils.data.volumes.lock import RUN_OPTION
 from ..module_utils.module import run
-from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
-from ..module_utils.operations.data.restore import restore_data
+from ..module_utils.operations.downloads.download import DOWNLOAD_OPTIONS
+from ..module_utils.operations.restore_data.restore import restore_data
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {

@@ -83,7 +83,7 @@ import typing as t
 from ..module_utils.argspec import DOCKER, WAIT
 from ..module_utils.engine.survey import survey
 from ..module_utils.module import Host, run
-from ..module_utils.operations.data import services
+from ..module_utils.operations.restore_data import services
 from ..module_utils.results.data_restore import DataServicesResult
 
 SERVICE: dict[str, t.Any] = {

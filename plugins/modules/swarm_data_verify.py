@@ -102,11 +102,11 @@ steps: {description: The C(step) and the C(seconds) of each trial., returned: su
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER
-from ..module_utils.data.locations import DATA_OPTIONS
-from ..module_utils.data.repository import REPOSITORY_OPTIONS
+from ..module_utils.data.store.repository import REPOSITORY_OPTIONS
+from ..module_utils.data.volumes.locations import DATA_OPTIONS
 from ..module_utils.module import Host, run
-from ..module_utils.operations.data.download import DOWNLOAD_OPTIONS
-from ..module_utils.operations.data.verify import DataVerification, require_consistent
+from ..module_utils.operations.downloads.download import DOWNLOAD_OPTIONS
+from ..module_utils.operations.verify_data.verify import DataVerification, require_consistent
 from ..module_utils.results.data_verify import DataVerifyResult
 
 MOUNT: dict[str, t.Any] = {

@@ -124,7 +124,7 @@ healed:
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER
-from ..module_utils.data.lock import hold_data_lock
+from ..module_utils.data.volumes.lock import hold_data_lock
 from ..module_utils.engine.survey import DECISIVE
 from ..module_utils.host.critical import uninterrupted
 from ..module_utils.module import Host, run

@@ -91,7 +91,7 @@ waiting:
 import typing as t
 
 from ..module_utils.argspec import DOCKER, VOLUMES, WAIT
-from ..module_utils.engine.storage import Policy
+from ..module_utils.engine.services.storage import Policy
 from ..module_utils.engine.survey import survey
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run

@@ -44,7 +44,7 @@ import typing as t
 
 from ..module_utils.argspec import DOCKER
 from ..module_utils.module import run
-from ..module_utils.operations.data.repository_labels import add_repository_labels
+from ..module_utils.operations.backup_data.repository_labels import add_repository_labels
 
 ARGUMENTS: dict[str, t.Any] = {
     "labels": {"type": "list", "elements": "str", "required": True},

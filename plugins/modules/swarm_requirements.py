@@ -90,7 +90,7 @@ limitations: {description: Unsupported setups and missing recommended programs.,
 
 import typing as t
 
-from ..module_utils.host.requirements import OPTIONAL_PROGRAMS
+from ..module_utils.host.software.requirements import OPTIONAL_PROGRAMS
 from ..module_utils.module import run
 from ..module_utils.operations.hosts.prepare import Preparation
 

@@ -26,7 +26,7 @@ RETURN = r"""
 exists: {description: Whether the storage already has a repository., returned: success, type: bool}
 """
 
-from ..module_utils.data.repository import REPOSITORY_OPTIONS, DataRepository
+from ..module_utils.data.store.repository import REPOSITORY_OPTIONS, DataRepository
 from ..module_utils.module import run
 from ..module_utils.results.requirements import RouteResult
 

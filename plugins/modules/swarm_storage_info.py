@@ -109,7 +109,7 @@ import dataclasses
 import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, WAIT
-from ..module_utils.engine.host_storage import TaskContainer
+from ..module_utils.engine.services.host_storage import TaskContainer
 from ..module_utils.errors import Refused
 from ..module_utils.module import Host, run
 from ..module_utils.operations.hosts.read_storage import read_storage, task_containers

@@ -80,8 +80,8 @@ wanted_tasks:
 """
 
 from ..module_utils.argspec import DAEMON, DOCKER, VOLUMES, WAIT
-from ..module_utils.engine.host_storage import HOST_STORAGE, HostStorage
-from ..module_utils.engine.storage import Policy
+from ..module_utils.engine.services.host_storage import HOST_STORAGE, HostStorage
+from ..module_utils.engine.services.storage import Policy
 from ..module_utils.engine.survey import survey
 from ..module_utils.module import Host, run
 from ..module_utils.operations.recovery.unpark import Unpark

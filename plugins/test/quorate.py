@@ -40,7 +40,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.runtime.template_functions import in_templates
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.template_functions import in_templates
 
 
 class TestModule:

@@ -47,7 +47,7 @@ BETWEEN = {
     "operations/objects/replay": {
         'self._set_node(node["ID"]': "change a node",
     },
-    "operations/data/pause": {"changed = [target.changed_entry(": "pause"},
+    "operations/backup_data/pause": {"changed = [target.changed_entry(": "pause"},
     "state/directory": {"os.rename(aside, self.path)": "put the old state in its place"},
 }
 

@@ -172,7 +172,7 @@ class BackupData(Operation):
     """A volume of a single manager is backed up to a directory of the controller, whose oldest point is due for removal."""
 
     name = "backup_data"
-    modules = ("operations/data/pause",)
+    modules = ("operations/backup_data/pause",)
     managers = MANAGERS[:1]
     loaded = False
     keeps_quorum = False

@@ -42,20 +42,20 @@ from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing, FetchedArchive
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls.confirmation import run_guarded
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow import Escrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrowed_call import EscrowedCall
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import Presentation, present
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Plan, Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.heartbeat_urls import is_wanted
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.module_options import module_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.node_task import NodeTask, run_with_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access import repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repositories import (
     main_repository,
     repository_in_use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.node_task import NodeTask, run_with_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import Escrow
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.plan_display import Presentation, present
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Plan, Play
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.heartbeat_urls import is_wanted
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import module_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
 
 COLLECTION = Path(__file__).parent.parent.parent
 #: Modules that change nothing.

@@ -19,8 +19,8 @@ from test_plans import Site
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore import planner as restore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification import evidence
 
 pytestmark = pytest.mark.slow
 

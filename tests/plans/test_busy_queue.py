@@ -11,9 +11,9 @@ import random
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.kept_dates import with_expiry
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Review
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.review import reviewed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.kept_dates import with_expiry
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Review
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.review import reviewed
 from ansible_collections.quorate.swarm.tests.unit.data_history import START, History
 
 MB = 10**6

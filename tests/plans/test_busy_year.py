@@ -22,9 +22,9 @@ from years.site import Site
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import retention
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import archive_name
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copies import place_options
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.copies import place_options
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored import catalog
 
 pytestmark = pytest.mark.slow
 

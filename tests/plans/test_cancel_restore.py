@@ -15,9 +15,11 @@ from cases import RED, data_of, restore_data
 from interpreter import Killed, Run
 from test_plans import Site
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.unfinished_restore import UnfinishedRestores
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.services import Service
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import LocalData
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.unfinished_restore import (
+    UnfinishedRestores,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources.services import Service
 
 RESTORING = "quorate.swarm.restoring"
 CANCEL = {"restore_data_cancel": True, "restore_data_confirmed": True}

@@ -12,14 +12,16 @@ from years.repositories import MAIN, SECONDARY, TwoRepositories
 from years.shortcuts import quick_backups
 from years.site import MB, Site
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice import history
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.verification_record import (
     VerificationRecord,
     Verified,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.choice_lines import point_lines
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import sharing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.choice_lines import point_lines
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.verification_store import (
+    VerificationStore,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification import sharing
 from ansible_collections.quorate.swarm.tests.unit import hosts
 
 pytestmark = pytest.mark.slow

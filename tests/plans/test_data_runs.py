@@ -13,7 +13,7 @@ from cases import RED, restore_data, snapshots
 from interpreter import Run
 from test_plans import Site
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.runs import this_run
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.runs import this_run
 
 RESTORING = "quorate.swarm.restoring"
 

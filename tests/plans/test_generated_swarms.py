@@ -16,7 +16,7 @@ from generated.store import stored_workloads
 from generated.swarm import Swarm
 from soak.services import DISPOSABLE, GLOBAL_JOB, Intent, Kind
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.park import ParkingPlan
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import Move

@@ -10,7 +10,7 @@ from generated.inspection import Engine
 from generated.swarm import Swarm
 from soak.services import Kind, Mount, Restart, Service
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import read_workloads
 

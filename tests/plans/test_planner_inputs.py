@@ -16,7 +16,10 @@ from simulated_modules import MODULES
 from simulated_swarm import Json
 from test_plans import Site, only_manager
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import bring_nodes_back, drain_managers
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.bring_nodes_back import (
+    planner as bring_nodes_back,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.drain_managers import planner as drain_managers
 
 
 @pytest.fixture

@@ -18,8 +18,8 @@ from interpreter import Run
 from simulated.restic import Restic
 from test_plans import Site
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing, failure
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import Listing, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 
 pytestmark = pytest.mark.slow
 

@@ -15,8 +15,8 @@ import pytest
 from ansible.module_utils.common.yaml import yaml_load
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import health
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.health import planner as health
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification import evidence
 from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import NODES, app, mount
 

@@ -10,8 +10,8 @@ from cases import RED, all_up
 from interpreter import Run
 from test_own_swarm import output_of, reinstall_with_init, site
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import DataCopy, HostStorage
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_service, api_task
 
 __all__ = ["site"]  # a fixture

@@ -13,7 +13,7 @@ from interpreter import Run
 from test_plans import Site
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import PLANS
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.lost_swarm import DataPlan
 
 ENVIRONMENTS = {"db": {"PGDATA": "/data/pg"}, "queue": {}}
 

@@ -52,7 +52,7 @@ from simulated_swarm import Json, World  # noqa: E402
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import PLANS  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import checked_arguments  # noqa: E402
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings import specs  # noqa: E402
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings import specs  # noqa: E402
 from ansible_collections.quorate.swarm.tests.unit import quick_age  # noqa: E402
 
 PLUGINS = "ansible_collections.quorate.swarm.plugins"

@@ -17,7 +17,7 @@ import pytest
 from cases import KEY, RED, all_up
 from simulated_site import Run, Site
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.output.layout import wrap
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.layout import wrap
 
 pytestmark = pytest.mark.slow
 

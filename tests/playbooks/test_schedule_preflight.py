@@ -11,7 +11,7 @@ from simulated_site import Site
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.trial import ScheduleTrial
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
 

@@ -18,9 +18,9 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
 from ansible_collections.quorate.swarm.plugins.modules.swarm_schedule_trial import LAUNCHER, STRICT_INVENTORY
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import given_settings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import ScheduleTrial
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.preflight import given_settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.trial import ScheduleTrial
 
 pytestmark = pytest.mark.thorough
 

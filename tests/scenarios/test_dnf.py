@@ -20,7 +20,7 @@ from quorate_lab import image, mounts, state
 sys.path.extend(collections_path().split(":"))
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed
-from ansible_collections.quorate.swarm.plugins.module_utils.host import packages
+from ansible_collections.quorate.swarm.plugins.module_utils.host.software import packages
 
 TREES = {
     "dnf4": ("bookworm", ("dnf", "dnf-plugins-core", "rpm", "createrepo-c")),

@@ -27,16 +27,18 @@ from helpers.faulty_s3 import AFFIRMED, faulty_proxy
 from helpers.s3 import newest_rclone, s3_server_at
 from helpers.stored_nights import BORROWER, KEPT, MAIN, OWNER, SECONDARY, STORE, Site, content_of, id_of
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.proof import shows_damage
-from ansible_collections.quorate.swarm.plugins.module_utils.data.failures import is_interruption
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.rclone_remote import remote_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.relay import require_readable
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import nightly_check
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage_check import DamageCheck
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.lost_copies import with_proven_losses
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import read_overview
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.reading import read_next_part
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.restore_data.failures import is_interruption
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.proof import shows_damage
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.rclone_remote import remote_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.relay import require_readable
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored import nightly_check
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.damage_check import DamageCheck
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification.lost_copies import (
+    with_proven_losses,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification.overview import read_overview
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification.reading import read_next_part
 from quorate_lab import conda, state
 
 #: restic and rclone retry the faults of the last entry alike, so those take turns.

@@ -19,11 +19,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic_program
-from ansible_collections.quorate.swarm.plugins.module_utils.data import workspace
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
-from ansible_collections.quorate.swarm.plugins.module_utils.data.streams import store_chunks
+from ansible_collections.quorate.swarm.plugins.module_utils.data.store.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.module_utils.data.store.streams import store_chunks
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes import workspace
 from ansible_collections.quorate.swarm.plugins.module_utils.host import time_limit
+from ansible_collections.quorate.swarm.plugins.module_utils.restic import restic_program
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
 from quorate_lab import conda, state
 from quorate_lab.process import wait_until

@@ -58,7 +58,7 @@ def install(commit: str, results: Path, *, is_incremental: bool = False) -> Path
         archive = subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.PIPE).stdout
         subprocess.run(["tar", "--extract"], cwd=copy, input=archive, check=True)
         if is_incremental:
-            with (copy / "plugins/module_utils/operations/data/file_backup.py").open("r+") as source:
+            with (copy / "plugins/module_utils/operations/backup_data/file_backup.py").open("r+") as source:
                 assert "SMALL_ENTRIES" in source.read()
                 source.write("SMALL_ENTRIES = 0\n")
         content = hashlib.sha256()

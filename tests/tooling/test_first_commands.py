@@ -61,7 +61,7 @@ def test_pytest_imports_the_working_tree_and_no_other_copy(tmp_path, collections
 @pytest.mark.parametrize(
     ("file", "missing"),
     [
-        ("tests/unit/plugins/module_utils/archive/test_restic_program.py", "restic"),
+        ("tests/unit/plugins/module_utils/restic/test_restic_program.py", "restic"),
         ("tests/scenarios/test_unlock.py", "apt"),
     ],
 )

@@ -8,12 +8,12 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import SchedulerNode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.placement import SchedulerNode
 from ansible_collections.quorate.swarm.plugins.module_utils.results import info
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Play
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task
 
 _CLUSTER = info.ClusterInfo(

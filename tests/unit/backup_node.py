@@ -15,7 +15,7 @@ from base64 import b64encode
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data import workspace
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes import workspace
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import Daemon

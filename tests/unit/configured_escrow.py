@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import escrow_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow import escrow_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
 
 
 def configured_escrow(variables, vault_secrets=()):

@@ -23,7 +23,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils import version
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 
 if sys.version_info >= (3, 15):
-    from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import decoding
+    from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning import decoding
 else:  # the Python of a node, which cannot import the controller's code
     decoding = None
 

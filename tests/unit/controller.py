@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import enco
 IS_SUPPORTED = sys.version_info >= (3, 15)
 
 if IS_SUPPORTED:
-    from ansible_collections.quorate.swarm.plugins.plugin_utils.planning import decoding
+    from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning import decoding
 
 
 def decode(kind, value, **options):

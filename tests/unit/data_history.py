@@ -11,18 +11,18 @@ import hashlib
 import json
 from unittest import mock
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing
-from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy, HostStorage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.contents import contents_of, digest_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import backup_data
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import DataCopy, HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import Listing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data import planner as backup_data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice import history
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.contents import contents_of, digest_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import NODES, app, data_play, stored, swarm_of
 
 START = datetime.datetime(2026, 1, 1, tzinfo=datetime.timezone.utc)

@@ -13,12 +13,13 @@ import os
 import shutil
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data import trees, workspace
-from ansible_collections.quorate.swarm.plugins.module_utils.data.docker_command import DockerCommand
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.module_utils.data.containers.docker_command import DockerCommand
+from ansible_collections.quorate.swarm.plugins.module_utils.data.files import trees
+from ansible_collections.quorate.swarm.plugins.module_utils.data.store.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes import workspace
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
 from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts as mount_table
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.download import Downloader
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.downloads.download import Downloader
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_restore, swarm_storage_info
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_info
 

@@ -8,12 +8,13 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import service_data
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts.survey import service_data
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import (
     Copy,
     Point,
     PointArchive,
@@ -21,8 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest 
     PointService,
     Use,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.swarm_data import SwarmData
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.swarms import swarms_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources.swarm_data import SwarmData
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task
 from ansible_collections.quorate.swarm.tests.unit.workloads import workloads

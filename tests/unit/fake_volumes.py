@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import Volumes
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.locations import Volumes
 
 
 class VolumeEngine:

@@ -10,9 +10,9 @@ import time
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.data.incremental import timestamps
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import file_backup
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backup_data import file_backup
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import ResticProgram
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_backup
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Node
 from ansible_collections.quorate.swarm.tests.unit.busy_tree import assert_same, record

@@ -8,11 +8,11 @@ from __future__ import annotations
 import functools
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import SwarmInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.completion import complete
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.host_info import HostInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.outcome import Outcome
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import Play
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.completion import complete
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.host_info import HostInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.outcome import Outcome
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Play
 
 
 def decode_partial(kind, value, path=""):

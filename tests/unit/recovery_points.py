@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import (
     Copy,
     Point,
     PointArchive,

@@ -10,9 +10,9 @@ import os
 import subprocess
 from pathlib import Path
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.module_utils.data.store.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import VOLUMES, Repository
 from ansible_collections.quorate.swarm.tests.unit.tree_listing import comparable
 
 RELEASED = Path(__file__).with_name("fixtures") / "released"

@@ -12,14 +12,24 @@ import os
 import subprocess
 from types import SimpleNamespace
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repositories import main_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.server import address_of, serve_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.node_task import NodeTask, run_with_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Ledger, created_of, tags_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.module_utils.data.store.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.node_task import NodeTask, run_with_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repositories import main_repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.server import (
+    address_of,
+    serve_repository,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.data_snapshots import (
+    DATA_TAG,
+    SEALING_TAG,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import (
+    Ledger,
+    created_of,
+    tags_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of, point_of
 from ansible_collections.quorate.swarm.tests.unit.released_repository import with_password
 

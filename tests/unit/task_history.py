@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import (
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import (
     DataCopy,
     HostStorage,
     TaskContainer,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import SchedulerNode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.placement import SchedulerNode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import data_label, locate_data
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.first_run import first_run_labels

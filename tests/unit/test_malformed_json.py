@@ -16,23 +16,25 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.series_record import SeriesRecord
-from ansible_collections.quorate.swarm.plugins.module_utils.data import lineage, lock, network_restores
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import parse_listed_node
-from ansible_collections.quorate.swarm.plugins.module_utils.data.undo_record import UndoRecord
+from ansible_collections.quorate.swarm.plugins.module_utils.data.store.repository import parse_listed_node
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes import lineage, lock, network_restores
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.changed_settings import parse_note
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.restore_data.undo_record import UndoRecord
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing import json_documents
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import ResticProgram
 from ansible_collections.quorate.swarm.plugins.module_utils.state import rejoin_record
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import Move
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import Hold
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import without_parking
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.placing_label import placing_record
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point import manifest
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import VerificationRecord
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.losses import is_unreadable_for_good
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys import escrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys import escrow
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point import manifest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.verification_record import (
+    VerificationRecord,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.losses import is_unreadable_for_good
 
 PLUGINS = Path(json_documents.__file__).parents[2]
 TIME = "2026-01-01T00:00:00Z"
@@ -160,8 +162,8 @@ def test_a_malformed_listing_is_neither_empty_nor_proof_of_damage(tmp_path, repl
 
 UNDER_A_CAP = """
 import os, resource, time
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticProgram
-from ansible_collections.quorate.swarm.plugins.module_utils.data.progress import line_by_line
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import ResticProgram
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.progress import line_by_line
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 resource.setrlimit(resource.RLIMIT_AS, (10**9, 10**9))
 restic = ResticProgram({"PATH": os.environ["PATH"]}, timeout=600)

@@ -124,7 +124,7 @@ def test_architecture_names_existing_paths() -> None:
         ".",
         "plugins",
         "plugins/plugin_utils",
-        "plugins/plugin_utils/data",
+        "plugins/plugin_utils/stores/points",
         "plugins/module_utils",
         "plugins/module_utils/operations",
     )

@@ -11,9 +11,9 @@ import functools
 import yaml
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import find_phase
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.plan import NO_ANSWER
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.planner import short_name
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import ROLES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import NO_ANSWER
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.planner import short_name
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import ROLES
 from ansible_collections.quorate.swarm.tests.unit.role_flow import PlannerCall, ignored_failures, planner_calls
 
 #: bring_back shares its tasks with replay, but its plan never asks for data to be restored.

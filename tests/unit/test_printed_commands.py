@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import HOST_VARIABLES
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import HOST_VARIABLES
 from ansible_collections.quorate.swarm.tests.unit.source_strings import UNKNOWN, strings_in
 
 ROOT = Path(__file__).parents[2]

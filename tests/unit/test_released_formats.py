@@ -13,8 +13,8 @@ import pytest
 from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.series_record import SeriesRecord
-from ansible_collections.quorate.swarm.plugins.module_utils.data import network_restores
-from ansible_collections.quorate.swarm.plugins.module_utils.data.restore_records import RestoreRecords
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes import network_restores
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.restore_records import RestoreRecords
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import standalone
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.changed_settings import put_back
 from ansible_collections.quorate.swarm.plugins.module_utils.state import rejoin_record
@@ -25,7 +25,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import ParkedSlot, Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import original_spec
 from ansible_collections.quorate.swarm.tests.unit.configured_escrow import configured_escrow
-from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.plans.test_schedule import DEFAULTS, planned
+from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.operations.schedule.test_schedule import (
+    DEFAULTS,
+    planned,
+)
 from ansible_collections.quorate.swarm.tests.unit.released_archives import RELEASED
 
 RECORDED = json.loads((RELEASED / "1.1.0/formats.json").read_text())

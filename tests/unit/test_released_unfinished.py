@@ -12,10 +12,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data import lock, workspace
-from ansible_collections.quorate.swarm.plugins.module_utils.data.leftover import Leftover
-from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import read_lineages
-from ansible_collections.quorate.swarm.plugins.module_utils.data.move_staging import SourceStaging, TargetStaging
+from ansible_collections.quorate.swarm.plugins.module_utils.data.staged.leftover import Leftover
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes import lock, workspace
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lineage import read_lineages
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving.move_staging import (
+    SourceStaging,
+    TargetStaging,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.move_record import (
     Move,
     is_being_moved,

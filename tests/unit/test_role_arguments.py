@@ -15,7 +15,7 @@ import pytest
 from ansible.plugins.filter.core import to_bool
 from jinja2 import Environment
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import INCLUDED_ROLES, spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import INCLUDED_ROLES, spec_of
 from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
@@ -241,7 +241,7 @@ def test_what_is_handed_over_has_one_name_that_no_role_reads(role: str) -> None:
 
 def plans_with_stats() -> set[str]:
     """The roles whose plan hands something over."""
-    plans = (COLLECTION / "plugins/plugin_utils/plans").glob("*.py")
+    plans = (COLLECTION / "plugins/plugin_utils/operations").glob("*.py")
     return {path.stem for path in plans if re.search(r"\bstats ?=", path.read_text(encoding="utf-8"))}
 
 
@@ -249,7 +249,7 @@ def plans_with_stats() -> set[str]:
 def test_what_a_plan_hands_over_is_documented_and_the_run_fails_afterwards(role: str) -> None:
     """Ansible drops the statistics of a task that fails."""
     assert f"`quorate_{role}`" in (COLLECTION / "roles" / role / "README.md").read_text(encoding="utf-8")
-    plan = (COLLECTION / f"plugins/plugin_utils/plans/{role}.py").read_text(encoding="utf-8")
+    plan = (COLLECTION / f"plugins/plugin_utils/operations/{role}.py").read_text(encoding="utf-8")
     files = [parse_yaml(path.read_text(encoding="utf-8")) for path in (COLLECTION / "roles").glob("*/tasks/*.yml")]
     blocks = [task["block"] for tasks in files for task in tasks_of(tasks) if "block" in task]
     reports = [

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import SchedulerNode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.placement import SchedulerNode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service, api_task

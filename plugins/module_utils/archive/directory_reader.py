@@ -15,9 +15,9 @@ from pathlib import Path
 
 from ..file_names import DOCKER_STATE
 from ..host.files import chunks_of
-from . import limits
 from .manifest import MEMBER
-from .reader import DIRECTORY, FILE, ArchiveMember, ArchiveReader, kind_of, open_regular_file
+from .readers import limits
+from .readers.reader import DIRECTORY, FILE, ArchiveMember, ArchiveReader, kind_of, open_regular_file
 
 #: Where the state lies in a copy of the data root or of a whole host, which has too many files to search.
 _USUAL_PLACES = (".", "swarm", "docker/swarm", "var/lib/docker/swarm")

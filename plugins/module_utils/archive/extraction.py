@@ -14,7 +14,7 @@ from ..errors import SwarmError
 from ..file_names import WAL, WORKER
 from ..host.disk import sync_directory, write_with_holes
 from .formats import open_reader
-from .reader import DIRECTORY, FILE, ArchiveReader, is_macos_metadata
+from .readers.reader import DIRECTORY, FILE, ArchiveReader, is_macos_metadata
 from .verification import ArchiveFacts
 
 #: What an engine does without: preallocated segments, and the tasks of the node.

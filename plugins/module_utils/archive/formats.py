@@ -9,10 +9,10 @@ import os
 from pathlib import Path
 
 from .directory_reader import DirectoryReader
-from .reader import ArchiveReader, bad_archive
-from .signatures import Format, format_of
-from .tar_stream import TarStream
-from .zip_reader import ZipReader
+from .readers.reader import ArchiveReader, bad_archive
+from .readers.signatures import Format, format_of
+from .readers.tar_stream import TarStream
+from .readers.zip_reader import ZipReader
 
 
 def open_reader(path: Path) -> ArchiveReader:

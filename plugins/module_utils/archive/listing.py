@@ -16,7 +16,7 @@ from .formats import open_reader
 from .manifest import ENCRYPTED, STATE, archive_name, plain_name, time_of_name
 from .manifest_search import ManifestSearch
 from .password_record import salt_of
-from .reader import FILE, is_macos_metadata
+from .readers.reader import FILE, is_macos_metadata
 from .retention import archive_copies
 
 

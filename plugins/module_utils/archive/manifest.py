@@ -11,7 +11,7 @@ import typing as t
 from ..errors import BadArchive
 from ..parsing.json_documents import BadJson, parse_json
 from ..version import COLLECTION_VERSION
-from .reader import is_safe_path
+from .readers.reader import is_safe_path
 
 SCHEMA = 1
 MEMBER = "manifest.json"

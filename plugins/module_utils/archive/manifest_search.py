@@ -10,9 +10,9 @@ import typing as t
 
 from ..errors import BadArchive
 from ..parsing.json_documents import BadJson, parse_json
-from . import limits
 from .manifest import MEMBER, STATE, parse_manifest
-from .reader import FILE, ONLY_THE_STATE, ArchiveMember, ArchiveReader
+from .readers import limits
+from .readers.reader import FILE, ONLY_THE_STATE, ArchiveMember, ArchiveReader
 
 
 class ManifestSearch:

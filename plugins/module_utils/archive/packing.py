@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ..host.files import write_atomically
 from .formats import open_reader
-from .reader import DIRECTORY, FILE
+from .readers.reader import DIRECTORY, FILE
 from .verification import verify
 
 

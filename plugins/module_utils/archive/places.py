@@ -16,10 +16,10 @@ from pathlib import Path
 from ..errors import CopyFailed
 from ..host.files import chunks_of, sha256_of, write_atomically
 from ..parsing.destinations import LOCATIONS
+from ..restic.restic_program import environment_of
 from .manifest import ENCRYPTED, cluster_of_name
 from .password_record import PasswordRecord
 from .restic import Restic
-from .restic_program import environment_of
 from .retention import UNRECORDED, archive_copies
 from .series_record import SeriesRecord
 from .sheet_file import write_sheet

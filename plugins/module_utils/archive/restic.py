@@ -13,8 +13,8 @@ from pathlib import Path
 from ..errors import CopyFailed
 from ..host.disk import replace_file
 from ..listing import abridged
+from ..restic.restic_program import READ_CONFIG, UNLOCK, ResticProgram
 from .manifest import cluster_of_name, time_of_name
-from .restic_program import READ_CONFIG, UNLOCK, ResticProgram
 from .retention import UNRECORDED, archive_copies
 
 #: The tag of every snapshot of an archive.

@@ -12,7 +12,7 @@ import shutil
 from pathlib import Path
 
 from ..host.files import chunks_of, sha256_of, write_atomically
-from .signatures import signature_offsets
+from .readers.signatures import signature_offsets
 
 _LONGEST_OUTPUT = 1 << 16
 

@@ -16,7 +16,7 @@ from ..listing import abridged
 from .formats import open_reader
 from .manifest import MEMBER, STATE
 from .manifest_search import ManifestSearch
-from .reader import (
+from .readers.reader import (
     DIRECTORY,
     FILE,
     ONLY_THE_STATE,

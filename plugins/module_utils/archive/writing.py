@@ -25,7 +25,7 @@ from ..host.files import sha256_of, sparse_chunks_of, translate_os_errors
 from ..moment import moment, moment_text
 from .extraction import UNNEEDED
 from .manifest import MEMBER, SCHEMA, STATE, archive_name, check_manifest
-from .reader import is_safe_path
+from .readers.reader import is_safe_path
 from .verification import ArchiveFacts, verify
 
 

@@ -27,7 +27,7 @@ from ..errors import (
     Unsettled,
     error_from_answer,
 )
-from ..host.requirements import missing_requirement
+from ..host.software.requirements import missing_requirement
 from . import tls as engine_tls
 from .model import AUTOLOCK_NOTE, Cluster, LocalState, Node, Task, inventory_of, parse_nodes
 

@@ -11,7 +11,7 @@ import typing as t
 
 from ..address import host_of
 from ..errors import Refused
-from ..host.own_addresses import OwnAddresses
+from ..host.network.own_addresses import OwnAddresses
 from ..listing import counted
 from .model import Node, find_nodes
 

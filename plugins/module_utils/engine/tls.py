@@ -8,7 +8,7 @@ from __future__ import annotations
 import ssl
 import typing as t
 
-from ..host.requirements import missing_requirement
+from ..host.software.requirements import missing_requirement
 
 try:
     import docker.tls

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..host.own_addresses import OwnAddresses
+from ..host.network.own_addresses import OwnAddresses
 from .quorum import (
     Reason,
     Reasons,

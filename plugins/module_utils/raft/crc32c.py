@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import functools
 
-from ..host import private_environment
+from ..host.software import private_environment
 
 private_environment.activate()
 

@@ -16,7 +16,7 @@ import itertools
 import os
 import typing as t
 
-from ..host.requirements import missing_requirement
+from ..host.software.requirements import missing_requirement
 from .protobuf import ProtobufError, Region, head, message
 
 try:

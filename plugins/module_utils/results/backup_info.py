@@ -84,7 +84,7 @@ class ArchivedSpecs:
     """What the option `read_specs` adds."""
 
     nodes: list[ArchivedNodeSpec]
-    data_environments: dict[str, dict[str, str]]  #: by service name, see engine/data_environment.py
+    data_environments: dict[str, dict[str, str]]  #: by service name, see engine/services/data_environment.py
     servers: list[str] = dataclasses.field(default_factory=list)  #: see workloads/archived_servers.py
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
-from ..data.routes import Waypoint
+from ..data.files.routes import Waypoint
 from .steps import Step
 
 
@@ -27,12 +27,12 @@ class StoredData:
     mode: int  #: permissions of its root
     options: dict[str, str]  #: of the volume
     labels: dict[str, str]  #: of the volume
-    parents: list[str] = dataclasses.field(default_factory=list)  #: see data/parent_directories.py
+    parents: list[str] = dataclasses.field(default_factory=list)  #: see data/volumes/parent_directories.py
     selinux_label: str = ""  #: of its root
     files: int | None = None  #: regular files in the snapshot; None for a dump, and before release 1.3.0
     route: list[Waypoint] = dataclasses.field(default_factory=list)  #: of a path that has a symbolic link in it
     mount_point: str = ""  #: of its file system; empty for network storage, and before release 1.4.0
-    directories: list[str] = dataclasses.field(default_factory=list)  #: see data/identity.py
+    directories: list[str] = dataclasses.field(default_factory=list)  #: see data/files/identity.py
     last_change: int = 0  #: a ctime that the original had reached, in seconds since 1970; 0 before release 1.4.0
 
 

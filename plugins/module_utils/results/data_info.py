@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import dataclasses
 
-from ..data.lineage import Lineage
-from ..data.lock import Holder
-from ..data.routes import Waypoint
-from ..engine.activity import Activity
-from ..engine.host_storage import HostStorage
+from ..data.files.routes import Waypoint
+from ..data.volumes.lineage import Lineage
+from ..data.volumes.lock import Holder
 from ..engine.model import Task
-from ..engine.stray_labels import StrayLabel
+from ..engine.services.activity import Activity
+from ..engine.services.host_storage import HostStorage
+from ..engine.services.stray_labels import StrayLabel
 
 
 @dataclasses.dataclass(frozen=True)
@@ -109,9 +109,9 @@ class ServiceDataInfo:
     revision: Revision = Revision()
     has_just_crashed: bool = False  #: whether it may be running only between two crashes
     stray_labels: list[StrayLabel] = dataclasses.field(default_factory=list)
-    registry_directory: str = ""  #: see engine/registry_service.py
+    registry_directory: str = ""  #: see engine/services/registry_service.py
     is_registry_cache: bool = False
-    may_have_finished: bool = False  #: see engine/activity.py
+    may_have_finished: bool = False  #: see engine/services/activity.py
 
 
 @dataclasses.dataclass(frozen=True)
@@ -126,7 +126,7 @@ class DataInfo:
     writers: list[StandaloneWriter] = dataclasses.field(default_factory=list)
     lock: Holder | None = None  #: the run that has the data lock of the host
     storage: HostStorage | None = None
-    #: The remote (data/network.py) of each network volume by its name, and of each network file system by its mount point.
+    #: The remote (data/files/network.py) of each network volume by its name, and of each network file system by its mount point.
     remotes: dict[str, str] = dataclasses.field(default_factory=dict)
     #: For each read-only bind mount of a task's container, why it is backed up only by name; empty if it needs none.
     read_only_paths: dict[str, str] = dataclasses.field(default_factory=dict)

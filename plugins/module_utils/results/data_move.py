@@ -36,7 +36,7 @@ class Origin:
     has_selinux_labels: bool
     labels: dict[str, str]
     lineage: str
-    parents: list[str] = dataclasses.field(default_factory=list)  #: see data/parent_directories.py
+    parents: list[str] = dataclasses.field(default_factory=list)  #: see data/volumes/parent_directories.py
 
 
 @dataclasses.dataclass(frozen=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ..engine.host_storage import HostStorage
+from ..engine.services.host_storage import HostStorage
 from .steps import Step
 
 #: `survived`: it continues the backed-up data. `restored`: an earlier run has restored it. `identical`: it has all

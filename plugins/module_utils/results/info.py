@@ -12,13 +12,13 @@ import dataclasses
 import typing as t
 
 from ..encoding import OMIT_NONE
-from ..engine.activity import Activity
-from ..engine.host_storage import HostStorage
 from ..engine.model import Node, Task
-from ..engine.placement import SchedulerNode
 from ..engine.quorum import QuorumHealth
-from ..engine.storage import AnonymousVolume
-from ..engine.task_problems import TaskProblem
+from ..engine.services.activity import Activity
+from ..engine.services.host_storage import HostStorage
+from ..engine.services.placement import SchedulerNode
+from ..engine.services.storage import AnonymousVolume
+from ..engine.services.task_problems import TaskProblem
 from ..state.network_settings import NetworkSettings
 from ..state.origin_record import StateOrigin
 from ..workloads.workload import Workloads, without_secrets
@@ -370,7 +370,7 @@ class SymptomsInfo:
     covered_mounts: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     ip_forward: bool | None = None
     engine_disabled: bool = False  #: whether systemd would not start it at boot
-    volume_origins: dict[str, str] = dataclasses.field(default_factory=dict)  #: see engine/volume_origins.py
+    volume_origins: dict[str, str] = dataclasses.field(default_factory=dict)  #: see engine/services/volume_origins.py
     wanted_origins: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  #: only on a manager
 
 

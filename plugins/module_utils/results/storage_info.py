@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
-from ..engine.host_storage import HostStorage
+from ..engine.services.host_storage import HostStorage
 
 
 @dataclasses.dataclass(frozen=True)

@@ -19,7 +19,7 @@ import re
 import typing as t
 
 from ..errors import BadArchive
-from ..host.requirements import missing_requirement
+from ..host.software.requirements import missing_requirement
 
 try:
     from cryptography import x509

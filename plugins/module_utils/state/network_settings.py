@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from ..errors import Refused
-from ..host.own_addresses import OwnAddresses, is_ip_address, may_be_nat
+from ..host.network.own_addresses import OwnAddresses, is_ip_address, may_be_nat
 
 
 @dataclasses.dataclass(frozen=True)

@@ -14,12 +14,12 @@ import sys
 import typing as t
 from pathlib import Path
 
-from ..data import selinux
-from ..data.programs import run_program, stream_program
-from ..data.trees import OWN_PREFIX
+from ..data.files import selinux
+from ..data.files.programs import run_program, stream_program
+from ..data.files.trees import OWN_PREFIX
 from ..errors import CopyFailed, MissingLibrary
 from ..host.disk import replace_file
-from ..host.requirements import find_program, missing_requirement
+from ..host.software.requirements import find_program, missing_requirement
 from . import channel
 from .session import Session
 

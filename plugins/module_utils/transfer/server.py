@@ -18,8 +18,8 @@ import typing as t
 from pathlib import Path
 
 from ..address import LOOPBACK
-from ..data.programs import start_program
-from ..data.trees import remove_tree
+from ..data.files.programs import start_program
+from ..data.files.trees import remove_tree
 from ..errors import CopyFailed, Refused
 from ..parsing.json_documents import parse_json
 from . import channel

@@ -20,10 +20,10 @@ import ssl
 import typing as t
 from pathlib import Path
 
-from ..data.trees import remove_tree
+from ..data.files.trees import remove_tree
 from ..errors import Refused
 from ..host.disk import replace_file
-from ..host.requirements import missing_requirement
+from ..host.software.requirements import missing_requirement
 from ..parsing.json_documents import read_json
 from ..wait import wait_for
 from .channel import IDENTITY, PEER

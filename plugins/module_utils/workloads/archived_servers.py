@@ -8,10 +8,10 @@ from __future__ import annotations
 import typing as t
 
 from ..encoding import Json
-from ..engine.activity import abandoned_tasks, may_have_finished, runs_to_completion
 from ..engine.model import Task
-from ..engine.placement import is_active
-from ..engine.running_tasks import by_service
+from ..engine.services.activity import abandoned_tasks, may_have_finished, runs_to_completion
+from ..engine.services.placement import is_active
+from ..engine.services.running_tasks import by_service
 from ..raft.workloads import StoredWorkloads, api_service, api_task
 
 

@@ -18,7 +18,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ..engine.host_storage import DataCopy
+from ..engine.services.host_storage import DataCopy
 
 #: Seconds by which the engine may create a volume before its container, unless it pulls an image in between.
 _BEFORE_CONTAINER = 2

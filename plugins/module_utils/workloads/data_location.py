@@ -16,13 +16,13 @@ import posixpath
 import typing as t
 
 from ..encoding import Json
-from ..engine.activity import has_started, is_presumed_one_shot
-from ..engine.host_storage import DataCopy, HostStorage
 from ..engine.model import Node, Task
-from ..engine.placement import REPLACED, is_active
-from ..engine.purpose import is_declared_job
-from ..engine.running_tasks import by_service
-from ..engine.storage import LocalData, Policy, local_data
+from ..engine.services.activity import has_started, is_presumed_one_shot
+from ..engine.services.host_storage import DataCopy, HostStorage
+from ..engine.services.placement import REPLACED, is_active
+from ..engine.services.purpose import is_declared_job
+from ..engine.services.running_tasks import by_service
+from ..engine.services.storage import LocalData, Policy, local_data
 from ..errors import Refused
 from ..moment import moment
 from .current_copy import CurrentCopy, Evidence, TaskRun, current_copy, guess_chosen_slots

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..engine.activity import Activity
-from ..engine.placement import qualifies
+from ..engine.services.activity import Activity
+from ..engine.services.placement import qualifies
 from ..severity import warning
 from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import PARKED

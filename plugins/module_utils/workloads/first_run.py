@@ -8,9 +8,9 @@ That task shows where the data of a moved task is. The label records a fact, and
 
 from __future__ import annotations
 
-from ..engine.activity import has_started
 from ..engine.model import Task
-from ..engine.storage import local_data
+from ..engine.services.activity import has_started
+from ..engine.services.storage import local_data
 from .workload import Workloads
 
 #: With the version of the format. The value is the creation time of the task.

@@ -12,11 +12,11 @@ import functools
 import typing as t
 
 from ..encoding import Json
-from ..engine.activity import Activity
 from ..engine.model import Node, Task, is_job
-from ..engine.placement import capacity_by_node, may_run, most_per_node, qualifies
-from ..engine.purpose import is_declared_job, is_labelled_one_shot
-from ..engine.storage import LocalData, is_anonymous, mounts_of
+from ..engine.services.activity import Activity
+from ..engine.services.placement import capacity_by_node, may_run, most_per_node, qualifies
+from ..engine.services.purpose import is_declared_job, is_labelled_one_shot
+from ..engine.services.storage import LocalData, is_anonymous, mounts_of
 from ..errors import Refused
 from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import PARKED

@@ -15,8 +15,8 @@ import json
 import typing as t
 
 from ..encoding import Json, encode
-from ..engine.activity import Activity
-from ..engine.storage import LocalData, mounts_of
+from ..engine.services.activity import Activity
+from ..engine.services.storage import LocalData, mounts_of
 from ..errors import Refused
 from .overrides.record_label import PARSE_ERRORS, UNREADABLE, json_record
 from .overrides.registry import unreadable_labels

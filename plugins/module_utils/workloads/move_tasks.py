@@ -8,11 +8,11 @@ from __future__ import annotations
 import typing as t
 
 from ..encoding import Json
-from ..engine.activity import Activity
 from ..engine.model import Node, Task, replicas_of
-from ..engine.placement import is_active
-from ..engine.running_tasks import is_restarted
-from ..engine.storage import Policy, mounts_of
+from ..engine.services.activity import Activity
+from ..engine.services.placement import is_active
+from ..engine.services.running_tasks import is_restarted
+from ..engine.services.storage import Policy, mounts_of
 from .data_location import data_on
 from .move_record import Move, MovedService, Stray
 

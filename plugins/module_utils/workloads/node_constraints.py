@@ -10,7 +10,7 @@ import re
 import typing as t
 
 from ..encoding import Json
-from ..engine.placement import constraints_of
+from ..engine.services.placement import constraints_of
 from .node_map import NodeMap
 from .overrides.spec_edits import with_constraints
 

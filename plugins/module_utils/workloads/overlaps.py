@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which operations may overlap. Pure; docs/reference/rules.md has the same table for users.
 
-Apart from these rules, the locks of a host (data/lock.py, host/daemon.py) let its modules run only one at a time.
+Apart from these rules, the locks of a host (data/volumes/lock.py, host/daemon.py) let its modules run only one at a time.
 """
 
 from __future__ import annotations

@@ -13,7 +13,7 @@ import collections
 
 from ..encoding import Json
 from ..engine.model import Task
-from ..engine.placement import capacity_by_node
+from ..engine.services.placement import capacity_by_node
 from .workload import Workloads
 
 

@@ -13,11 +13,11 @@ import shlex
 import typing as t
 
 from ..encoding import Json
-from ..engine.host_storage import HostStorage
 from ..engine.model import Node, Task
-from ..engine.placement import ENDED, REPLACED, constraints_of, eligible_nodes
-from ..engine.purpose import restart_condition
-from ..engine.storage import LocalData
+from ..engine.services.host_storage import HostStorage
+from ..engine.services.placement import ENDED, REPLACED, constraints_of, eligible_nodes
+from ..engine.services.purpose import restart_condition
+from ..engine.services.storage import LocalData
 from .node_map import Machine, successor_of
 from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import GATE, ParkedSlot, Parking, without_parking

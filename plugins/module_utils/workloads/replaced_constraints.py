@@ -12,8 +12,8 @@ import typing as t
 
 from ..encoding import Json
 from ..engine.model import Task, is_job, replicas_of
-from ..engine.placement import constraints_of, is_active
-from ..engine.purpose import is_scheduled
+from ..engine.services.placement import constraints_of, is_active
+from ..engine.services.purpose import is_scheduled
 from .node_constraints import NodeReference, with_node
 from .overrides.draining_label import DRAINING, drained_nodes
 from .overrides.hold_label import HOLD, Hold

@@ -10,9 +10,9 @@ import dataclasses
 import typing as t
 
 from ..encoding import Json
-from ..engine.activity import runs_to_completion
 from ..engine.model import Task
-from ..engine.placement import SchedulerNode, capacity_by_node, host_ports, is_active
+from ..engine.services.activity import runs_to_completion
+from ..engine.services.placement import SchedulerNode, capacity_by_node, host_ports, is_active
 from .overrides.placing_label import PLACING
 from .overrides.registry import overrides_of
 

@@ -14,9 +14,9 @@ import dataclasses
 import typing as t
 
 from ..encoding import Json
-from ..engine.host_storage import HostStorage
-from ..engine.placement import SchedulerNode, may_run, most_per_node
-from ..engine.storage import LocalData, Policy
+from ..engine.services.host_storage import HostStorage
+from ..engine.services.placement import SchedulerNode, may_run, most_per_node
+from ..engine.services.storage import LocalData, Policy
 from ..raft.lookup import PastTask
 from .current_copy import TaskRun
 from .data_location import DataLocator, Status, TaskData, data_on

@@ -13,12 +13,12 @@ import typing as t
 from pathlib import Path
 
 from ..encoding import Json
-from ..engine.activity import Activity, abandoned_tasks, activity_of, may_have_finished, runs_to_completion
 from ..engine.model import Node, Task
-from ..engine.placement import SchedulerNode, constraints_of, is_active
-from ..engine.purpose import PURPOSE, SCHEDULED, purpose_of
-from ..engine.running_tasks import by_position, by_service
-from ..engine.storage import (
+from ..engine.services.activity import Activity, abandoned_tasks, activity_of, may_have_finished, runs_to_completion
+from ..engine.services.placement import SchedulerNode, constraints_of, is_active
+from ..engine.services.purpose import PURPOSE, SCHEDULED, purpose_of
+from ..engine.services.running_tasks import by_position, by_service
+from ..engine.services.storage import (
     BACKUP,
     AnonymousVolume,
     LocalData,

@@ -1,5 +1,5 @@
 ---
-# plugin_utils/nodes/archive_handover.py plans and reports these steps.
+# plugin_utils/operations/remove_node/archive_handover.py plans and reports these steps.
 - name: Move the archives of a former manager
   when:
     - inventory_hostname == __remove_node_plan.handover.host

@@ -1,6 +1,6 @@
 ---
 # Joins the hosts that include this file to a swarm as __swarm_role, managers one at a time. A plan provides:
-#   __swarm_joining  the JoinStep of each host (plugins/plugin_utils/nodes/steps.py)
+#   __swarm_joining  the JoinStep of each host (plugins/plugin_utils/swarm/nodes/steps.py)
 #   __swarm_through  the manager to join through: host, cluster_id and address
 #   __swarm_joiner   optional: the host that joins instead of this one, by delegation
 #   __swarm_may_be_held  optional: false if the swarm is known to have no held tasks

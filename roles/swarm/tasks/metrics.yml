@@ -1,5 +1,5 @@
 ---
-# For all operations: writes the files of __swarm_metrics_places (plugin_utils/output/metrics_places.py).
+# For all operations: writes the files of __swarm_metrics_places (plugin_utils/stores/metrics/metrics_places.py).
 - name: Write the metrics
   quorate.swarm.swarm_metrics:
     directory: "{{ __swarm_metrics_place.directory }}"

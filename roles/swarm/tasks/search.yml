@@ -1,5 +1,5 @@
 ---
-# Lists the archives in the usual place of __swarm_searched and in swarm_copies. See backups/archive_search.py.
+# Lists the archives in the usual place of __swarm_searched and in swarm_copies. See stores/archives/archive_search.py.
 - name: Note which archive is wanted
   ansible.builtin.set_fact:
     __swarm_wanted: "{{ __swarm_searched }}"

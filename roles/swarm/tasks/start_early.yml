@@ -1,6 +1,6 @@
 ---
 # Part of bring_nodes_back.yml. Starts the parked services whose node is back. unpark.yml releases them later.
-#   __swarm_early_start  the EarlyStart of a plan (plugins/plugin_utils/recovery/phases.py)
+#   __swarm_early_start  the EarlyStart of a plan (plugins/plugin_utils/swarm/recovery/phases.py)
 - name: Locate the data on the nodes that are back # swarm_unpark reads that of its own host
   ansible.builtin.include_tasks: storage.yml
   vars:

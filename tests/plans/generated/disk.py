@@ -9,8 +9,8 @@ from dataclasses import dataclass
 
 from soak.services import VOLUMES, Kind, Mount
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import DataCopy
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import DataCopy
 
 
 @dataclass

@@ -13,11 +13,10 @@ from unittest import mock
 from simulated import info as simulated
 from soak.services import BUSYBOX
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.optional_paths import MISSING
+from ansible_collections.quorate.swarm.plugins.module_utils.data.files.optional_paths import MISSING
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data import mount_survey, survey
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts import info
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts import info, mount_survey, survey
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import read_storage
 
 #: The facts that depend on the services.

@@ -21,7 +21,7 @@ from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import evidence
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification import evidence
 from remedies.user import Attempt, User
 
 

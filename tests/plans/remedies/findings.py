@@ -24,8 +24,8 @@ from simulated_swarm import Json
 from remedies.listing import remedy, tested_by
 from remedies.user import User
 
-CHECKS = "plugin_utils/health/checks/"
-APPLICATIONS = "plugin_utils/applications/"
+CHECKS = "plugin_utils/operations/health/checks/"
+APPLICATIONS = "plugin_utils/swarm/applications/"
 #: The codes of the findings whose remedy a test follows.
 FOLLOWED: set[str] = set()
 

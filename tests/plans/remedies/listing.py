@@ -20,7 +20,7 @@ from remedies.user import User
 
 _COMMAND = r"ansible-playbook |[Rr]un quorate\.swarm\.|(?<![\w-])-e |docker [a-z]+ [a-z-]+|systemctl |journalctl "
 #: These have generated classes and the recovery sheet, which scenarios follow.
-_LEFT_OUT = ("plugin_utils/planning/options/", "plugin_utils/backups/sheet/")
+_LEFT_OUT = ("plugin_utils/framework/planning/options/", "plugin_utils/stores/archives/sheet/")
 
 Follow = Callable[[User, str], None]
 

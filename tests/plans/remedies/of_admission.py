@@ -10,7 +10,7 @@ from simulated_site import Site
 
 from remedies.listing import no_remedy, remedy
 
-ADMISSION = "plugin_utils/recovery/restore/admission.py"
+ADMISSION = "plugin_utils/operations/restore/admission.py"
 
 no_remedy("names an option that the user has set", ADMISSION, "use restore_keep_nodes", "as restore_keep_nodes says")
 
@@ -47,7 +47,7 @@ def a_doubtful_node_is_removed(user, words):
     assert hostnames(user) == ["m1", "w1"]
 
 
-@remedy("plugin_utils/recovery/restore/description.py", "To keep the archived ones")
+@remedy("plugin_utils/operations/restore/description.py", "To keep the archived ones")
 def the_join_tokens_are_kept(user, words):
     plan = user.run("restore", **lose_manager(user))
     restored = user.add_options(plan, plan.after(words))

@@ -15,25 +15,25 @@ from simulated_site import Site
 
 from remedies.listing import no_remedy, remedy, tested_by
 
-COPY = "plugin_utils/plans/copy_archive.py"
-VERIFY = "plugin_utils/plans/verify_backup.py"
-COPIES = "plugin_utils/backups/copies.py"
+COPY = "plugin_utils/operations/copy_archive/planner.py"
+VERIFY = "plugin_utils/operations/verify_backup/planner.py"
+COPIES = "plugin_utils/stores/archives/copies.py"
 
 no_remedy("what was attempted, for refusals that name a key of an entry", COPIES, "use swarm_copies")
-no_remedy("likewise", "plugin_utils/backups/shared_repository.py", "use swarm_copies")
+no_remedy("likewise", "plugin_utils/stores/archives/shared_repository.py", "use swarm_copies")
 WITH_RESTIC = (
     "tests/playbooks/test_encrypted_archives.py::test_only_the_controller_opens_a_repository_without_a_password"
 )
 tested_by(WITH_RESTIC, COPIES, "swarm_backup_password stays on the controller")
-tested_by(WITH_RESTIC, "plugin_utils/backups/shared_repository.py", "Remove host and swarm_archive_on")
+tested_by(WITH_RESTIC, "plugin_utils/stores/archives/shared_repository.py", "Remove host and swarm_archive_on")
 tested_by(
     "tests/playbooks/test_encrypted_archives.py::test_an_archive_for_recipients_needs_no_password",
-    "plugin_utils/backups/encryption.py",
+    "plugin_utils/stores/archives/encryption.py",
     "swarm_archive_age_identity",
 )
 tested_by(
     "tests/playbooks/test_encrypted_archives.py::test_an_operation_with_a_backup_refuses_first_and_can_go_on_without_copies",
-    "plugin_utils/backups/protection.py",
+    "plugin_utils/stores/archives/protection.py",
     "To go on without off-site archives",
 )
 
@@ -83,7 +83,7 @@ def the_newest_archive_is_damaged(user, words):
     assert is_copied(user.add_options(refused, refused.after(words), PATH=path))
 
 
-@remedy("plugin_utils/backups/copy_outcomes.py", "correct the cause, and run")
+@remedy("plugin_utils/stores/archives/copy_outcomes.py", "correct the cause, and run")
 def a_destination_was_down(user, words):
     real = Run._module
 
@@ -135,7 +135,7 @@ def the_archive_is_damaged(user, words):
     assert "1 of 2 archives good" in again.output and words not in again.output
 
 
-@remedy("plugin_utils/data/verification/teams.py", "Include a manager")
+@remedy("plugin_utils/operations/verify_backup/teams.py", "Include a manager")
 def no_manager_answers_a_verification(user, words):
     user.world.add_swarm(RED, ["m1"], ["w1"])
     Site.add_archive(user, "m1")

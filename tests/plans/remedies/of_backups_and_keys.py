@@ -14,9 +14,9 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Impact
 from remedies.listing import no_remedy, remedy, tested_by
 
-BACKUP = "plugin_utils/plans/backup.py"
-CHOICE = "plugin_utils/backups/manager_choice.py"
-ROTATION = "plugin_utils/keys/rotation.py"
+BACKUP = "plugin_utils/operations/backup/planner.py"
+CHOICE = "plugin_utils/stores/archives/manager_choice.py"
+ROTATION = "plugin_utils/framework/keys/rotation.py"
 
 
 def autolocked(user):
@@ -54,7 +54,7 @@ def a_wrong_cluster_id_is_removed(user, words):
     assert archives(user, "m2")
 
 
-@remedy("plugin_utils/planning/swarms.py", "If the quorum is lost, first run")
+@remedy("plugin_utils/framework/planning/swarms.py", "If the quorum is lost, first run")
 def a_lost_quorum_is_recovered_first(user, words):
     user.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
     user.world.lose("m2")
@@ -64,7 +64,7 @@ def a_lost_quorum_is_recovered_first(user, words):
     assert all_up(user, 3, 4)
 
 
-@remedy("plugin_utils/planning/report_lines.py", "If too few are left")
+@remedy("plugin_utils/framework/planning/report_lines.py", "If too few are left")
 def a_backup_follows_the_recovery(user, words):
     user.world.add_swarm(RED, ["m1", "m2", "m3"], ["w1"])
     user.world.lose("m2")
@@ -82,7 +82,7 @@ def an_escrow_is_set_up(user, words):
     assert user.world.swarms[RED]["key"] != KEY
 
 
-@remedy("plugin_utils/planning/report_lines.py", "First unlock the managers")
+@remedy("plugin_utils/framework/planning/report_lines.py", "First unlock the managers")
 def a_backup_follows_the_unlock(user, words):
     autolocked(user)
     for host in ("m1", "m2", "m3"):
@@ -124,7 +124,7 @@ def a_key_from_a_rotation_by_hand_is_stored_and_used(user, words):
     assert all_up(user, 3, 4)
 
 
-@remedy("plugin_utils/plans/rotate_unlock_key.py", "To rotate it, add")
+@remedy("plugin_utils/operations/rotate_unlock_key/planner.py", "To rotate it, add")
 def a_kept_key_is_rotated(user, words):
     autolocked(user)
     kept = user.run("rotate_unlock_key", rotate_unlock_key_autolock="enabled")
@@ -135,58 +135,60 @@ def a_kept_key_is_rotated(user, words):
 
 tested_by(
     "tests/playbooks/test_archive_copies.py::test_each_archive_is_copied_and_a_place_that_is_down_keeps_no_other_from_its_copy",
-    "plugin_utils/backups/copy_outcomes.py",
+    "plugin_utils/stores/archives/copy_outcomes.py",
     "correct the cause, and run",
 )
 tested_by(
     "tests/playbooks/test_archive_copies.py::test_a_one_off_copy_leaves_the_history_of_the_inventory_alone_until_asked",
-    "plugin_utils/backups/copy_outcomes.py",
+    "plugin_utils/stores/archives/copy_outcomes.py",
     "-e swarm_prune_all_series=true",
 )
 tested_by(
     "tests/unit/plugins/action/test_swarm_escrow_action.py::test_the_remedies_for_a_missing_escrow_and_program",
-    "plugin_utils/keys/escrow.py",
+    "plugin_utils/framework/keys/escrow.py",
     "Set swarm_escrow_program to an executable file",
 )
 tested_by(
     "tests/unit/plugins/action/test_swarm_escrow_action.py::test_the_remedies_for_a_missing_escrow_and_program",
-    "plugin_utils/keys/escrowed_call.py",
+    "plugin_utils/framework/keys/escrowed_call.py",
     "Set swarm_escrow_file or swarm_escrow_program",
 )
 no_remedy("a cause", BACKUP, "backup_cluster_id names no swarm of this play")
 no_remedy("why a backup is hot", CHOICE, "backup_managers_take_traffic is true")
-no_remedy("a reminder after a backup", "plugin_utils/backups/restore_needs.py", "Keep the output of docker swarm")
+no_remedy(
+    "a reminder after a backup", "plugin_utils/stores/archives/restore_needs.py", "Keep the output of docker swarm"
+)
 no_remedy(
     "why a problem does not fail the run",
-    "plugin_utils/applications/check.py",
+    "plugin_utils/swarm/applications/check.py",
     "swarm_allow_empty_volumes is set",
     "listed in swarm_accepted_findings",
 )
 no_remedy(
     "a sentence without a command",
-    "plugin_utils/applications/check.py",
+    "plugin_utils/swarm/applications/check.py",
     "with the playbook bring_back",
     "Run the same restore_data command again",
 )
 no_remedy(
     "a command without options that only reads",
-    "plugin_utils/planning/plan.py",
+    "plugin_utils/framework/planning/plan.py",
     "quorate.swarm.health",
     "quorate.swarm.list_backups",
 )
 tested_by(
     "tests/playbooks/test_messages.py::test_a_failed_backup_names_the_variable_that_allows_it",
-    "plugin_utils/settings/module_options.py",
+    "plugin_utils/framework/settings/module_options.py",
     "{} -e {}=true",
 )
 tested_by(
     "tests/scenarios/test_health_commands.py::test_space_is_freed_without_a_loss",
-    "plugin_utils/planning/host_info.py",
+    "plugin_utils/framework/planning/host_info.py",
     "To free space safely",
 )
 
 
-@remedy("plugin_utils/health/repair.py", "Set swarm_escrow_file if there is none")
+@remedy("plugin_utils/operations/health/repair.py", "Set swarm_escrow_file if there is none")
 def a_manager_restarts_only_once_its_key_is_stored(user, words):
     user.world.add_swarm(RED, ["m1"], key=KEY)
     restart = {"health_remedy": "restart", "health_restart_hosts": "m1", "health_confirmed": True}
@@ -199,4 +201,4 @@ def a_manager_restarts_only_once_its_key_is_stored(user, words):
     assert user.world.state("m1") == "manager"
 
 
-no_remedy("a cause", "plugin_utils/keys/escrow.py", "both swarm_escrow_file and swarm_escrow_program are set")
+no_remedy("a cause", "plugin_utils/framework/keys/escrow.py", "both swarm_escrow_file and swarm_escrow_program are set")

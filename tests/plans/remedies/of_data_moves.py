@@ -18,12 +18,12 @@ from remedies.changed_answers import changed_answers
 from remedies.listing import no_remedy, remedy
 from remedies.user import Attempt, User
 
-PLAN = "plugin_utils/plans/move_data.py"
-COURSE = "plugin_utils/moving/course.py"
-GROUPS = "plugin_utils/moving/groups.py"
-REQUEST = "plugin_utils/moving/request.py"
-STEPS = "plugin_utils/moving/steps.py"
-TARGETS = "plugin_utils/moving/targets.py"
+PLAN = "plugin_utils/operations/move_data/planner.py"
+COURSE = "plugin_utils/operations/move_data/course.py"
+GROUPS = "plugin_utils/swarm/moving/groups.py"
+REQUEST = "plugin_utils/swarm/moving/request.py"
+STEPS = "plugin_utils/swarm/moving/steps.py"
+TARGETS = "plugin_utils/swarm/moving/targets.py"
 RECORD = "module_utils/workloads/move_record.py"
 TO_M2 = {"move_data": "service/db", "move_data_target": "m2"}
 
@@ -87,7 +87,7 @@ def misspelt_target(user, words):
     assert has_moved(user)
 
 
-@remedy("plugin_utils/moving/scope.py", "Name another move_data_target")
+@remedy("plugin_utils/swarm/moving/scope.py", "Name another move_data_target")
 def target_is_the_source(user, words):
     assert words in move(user, move_data="node/w1", move_data_target="w1").output
     user.confirm(user.run("move_data", move_data="node/w1", move_data_target="m2"))

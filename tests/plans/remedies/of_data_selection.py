@@ -16,27 +16,27 @@ from simulated import data
 from simulated.call import Failed
 from simulated_modules import MODULES
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import (
     ContainerMount,
     ImageInfo,
     StandaloneContainer,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 from remedies.data_site import back_up, changed_facts, changed_service, manifests, newest_sources, verifier, with_data
 from remedies.listing import no_remedy, remedy, tested_by
 
-PLAN = "plugin_utils/plans/backup_data.py"
-SELECTION = "plugin_utils/data/sources/selection.py"
-SETTINGS = "plugin_utils/data/sources/settings.py"
-EXCLUSION = "plugin_utils/data/sources/exclusion.py"
-COMMANDS = "plugin_utils/data/sources/commands.py"
-NEEDS = "plugin_utils/data/backup/service_needs.py"
+PLAN = "plugin_utils/operations/backup_data/planner.py"
+SELECTION = "plugin_utils/stores/points/sources/selection.py"
+SETTINGS = "plugin_utils/stores/points/sources/settings.py"
+EXCLUSION = "plugin_utils/stores/points/sources/exclusion.py"
+COMMANDS = "plugin_utils/stores/points/sources/commands.py"
+NEEDS = "plugin_utils/operations/backup_data/service_needs.py"
 DECLINED = {"quorate.swarm.backup": "false"}
 
 tested_by(
     "tests/plans/test_quiet_month.py::test_only_the_cache_needs_a_setting",
-    "plugin_utils/data/backup/ledger.py",
+    "plugin_utils/stores/points/backup/ledger.py",
     "If it is a cache",
 )
 tested_by(
@@ -45,7 +45,11 @@ tested_by(
     "docker volume rm",
 )
 no_remedy("a line of the report of a first backup", PLAN, "Created a new repository")
-no_remedy("the command only shows the task's error", "plugin_utils/data/backup/pause_victims.py", "docker service ps")
+no_remedy(
+    "the command only shows the task's error",
+    "plugin_utils/operations/backup_data/pause_victims.py",
+    "docker service ps",
+)
 
 
 @contextlib.contextmanager
@@ -136,7 +140,7 @@ def a_volume_is_declared_as_not_needed(user, words):
     assert "2 of 2 services would return" in back_up(user).output
 
 
-@remedy("plugin_utils/data/readiness/wording.py", "To accept this gap")
+@remedy("plugin_utils/stores/points/readiness/wording.py", "To accept this gap")
 def a_missing_volume_is_accepted(user, words):
     with_data(user)["db"]["labels"] = DECLINED
     failed = back_up(user, 1)
@@ -156,7 +160,7 @@ def a_path_that_no_restore_creates_is_accepted(user, words):
         assert failed.failed and not back_up(user).failed
 
 
-@remedy("plugin_utils/data/backup/empty_backups.py", "If that is as intended")
+@remedy("plugin_utils/operations/backup_data/empty_backups.py", "If that is as intended")
 def an_empty_volume_is_accepted(user, words):
     def without_files(call):
         answer = data.swarm_data_backup(call)
@@ -216,7 +220,7 @@ def a_network_volume_is_named(user, words):
     assert not back_up(user, swarm_data_select=["all", "queue-1"]).failed and "queue-1" in newest_sources(user)
 
 
-@remedy("plugin_utils/data/sources/read_only.py", "Name it in swarm_data_select")
+@remedy("plugin_utils/stores/points/sources/read_only.py", "Name it in swarm_data_select")
 def a_large_read_only_path_is_named(user, words):
     with_data(user)
     with bind_mount(user, "/srv/files", read_only=True, read_only_paths={"/srv/files": "larger than 10 MB"}):
@@ -227,7 +231,7 @@ def a_large_read_only_path_is_named(user, words):
         )
 
 
-@remedy("plugin_utils/data/backup/selection_lines.py", "To leave out a path")
+@remedy("plugin_utils/operations/backup_data/selection_lines.py", "To leave out a path")
 def a_read_only_path_is_left_out(user, words):
     with_data(user)
     with bind_mount(user, "/srv/keys", read_only=True, read_only_paths={"/srv/keys": ""}):
@@ -238,7 +242,7 @@ def a_read_only_path_is_left_out(user, words):
         assert "/srv/keys" not in newest_sources(user)
 
 
-@remedy("plugin_utils/data/sources/oversights.py", "to which the standalone container")
+@remedy("plugin_utils/operations/backup_data/oversights.py", "to which the standalone container")
 def the_path_of_a_standalone_container_is_selected(user, words):
     def swarm_storage_info(call):
         storage = HostStorage(
@@ -258,7 +262,7 @@ def the_path_of_a_standalone_container_is_selected(user, words):
     assert "/srv/proxy" in newest_sources(user)
 
 
-@remedy("plugin_utils/data/sources/images.py", "to swarm_data_images")
+@remedy("plugin_utils/operations/backup_data/images.py", "to swarm_data_images")
 def an_image_without_room_is_selected(user, words):
     requested = []
 
@@ -302,7 +306,7 @@ def the_directory_of_postgresql_is_unknown(user, words):
     assert user.world.hosts["w1"]["commands"]
 
 
-@remedy("plugin_utils/data/readiness/forecast.py", "Correct the cause, and run quorate.swarm.backup_data")
+@remedy("plugin_utils/stores/points/readiness/forecast.py", "Correct the cause, and run quorate.swarm.backup_data")
 def a_volume_was_not_stored(user, words):
     with_data(user)
     user.world.hosts["w1"]["unreachable"] = "it is off"

@@ -38,7 +38,7 @@ BACKUPS = CHECKS + "data_backups.py"
 OVERRIDES = CHECKS + "overrides.py"
 MOVES = CHECKS + "moves.py"
 ADVICE = APPLICATIONS + "data_advice.py"
-LEDGER = "plugin_utils/data/backup/ledger.py"
+LEDGER = "plugin_utils/stores/points/backup/ledger.py"
 RESTORING = "quorate.swarm.restoring"
 
 
@@ -289,7 +289,7 @@ def host_of_db(user):
 @cures("task_left_data", ADVICE, "ansible-playbook quorate.swarm.bring_nodes_back")
 @cures(
     "task_left_data",
-    "plugin_utils/data/backup/service_commands.py",
+    "plugin_utils/stores/points/backup/service_commands.py",
     "ansible-playbook quorate.swarm.bring_nodes_back -e",
 )
 def a_task_is_sent_back(user):
@@ -418,11 +418,11 @@ def the_data_of_an_abandoned_move_is_restored(user):
 
 no_remedy("the problem of a finding", MOVES, "move_data has moved its data")
 no_remedy("the problem of a finding", OVERRIDES, "restore_data has stopped the service")
-no_remedy("a note on the status page", "plugin_utils/plans/report.py", "There is no secondary repository")
+no_remedy("a note on the status page", "plugin_utils/operations/report/planner.py", "There is no secondary repository")
 FOLLOWED.add("data_copy_kept")  # it lasts as long as the copy
 cured_in(
     "test_data_choice.py::test_a_pruned_image_is_restored_without_the_older_data",
     "service_below_replicas",
-    "plugin_utils/health/revision.py",
+    "plugin_utils/operations/health/revision.py",
     "quorate.swarm.restore_data",
 )

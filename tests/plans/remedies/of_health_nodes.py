@@ -27,13 +27,13 @@ from remedies.findings import (
 )
 from remedies.listing import remedy, tested_by
 
-COMMANDS = "plugin_utils/health/commands.py"
+COMMANDS = "plugin_utils/operations/health/commands.py"
 MANAGERS = CHECKS + "managers.py"
 NODES = CHECKS + "nodes.py"
 CONSENSUS = CHECKS + "consensus.py"
 KEYS = CHECKS + "unlock_keys.py"
-TROUBLE = "plugin_utils/health/engine_trouble.py"
-REPAIR = "plugin_utils/health/repair.py"
+TROUBLE = "plugin_utils/operations/health/engine_trouble.py"
+REPAIR = "plugin_utils/operations/health/repair.py"
 STARTABLE = "module_utils/operations/hosts/startable.py"
 QUORUM = "module_utils/engine/quorum.py"
 
@@ -155,7 +155,7 @@ def the_managers_are_drained(user):
     paste(user, (yield))
 
 
-@remedy("plugin_utils/plans/health.py", "To see the plan that joins it")
+@remedy("plugin_utils/operations/health/planner.py", "To see the plan that joins it")
 def a_blank_host_of_the_managers_joins(user, words):
     user.world.add_swarm(RED, ["m1", "m2"])
     user.world.add_host("m3")
@@ -163,7 +163,7 @@ def a_blank_host_of_the_managers_joins(user, words):
     assert managers(user) == ["m1", "m2", "m3"]
 
 
-@remedy("plugin_utils/plans/health.py", "quorate.swarm.bootstrap for a new one")
+@remedy("plugin_utils/operations/health/planner.py", "quorate.swarm.bootstrap for a new one")
 def blank_hosts_become_a_swarm(user, words):
     for host in ("m1", "m2", "m3"):
         user.world.add_host(host)

@@ -19,7 +19,7 @@ cured_in(_UPDATES, "data_move_undone", CHECKS + "moves.py", "in its stack file")
 cured_in(
     _UPDATES,
     "service_purpose_unclear",
-    "plugin_utils/data/backup/service_commands.py",
+    "plugin_utils/stores/points/backup/service_commands.py",
     "docker service update --detach --label-add",
 )
 cured_in(_UPDATES, "update_paused", SICK, "docker service rollback")
@@ -35,7 +35,7 @@ cured_in(_READING, "tasks_keep_crashing", SICK, "docker service logs")
 cured_in(
     "test_health_commands.py::test_a_bridge_that_covers_the_manager_is_removed",
     "cluster_port_blocked",
-    "plugin_utils/health/bridge_routes.py",
+    "plugin_utils/operations/health/bridge_routes.py",
     "docker network rm",
 )
 cured_in(

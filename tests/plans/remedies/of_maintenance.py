@@ -17,9 +17,9 @@ from remedies.listing import no_remedy, remedy, tested_by
 from remedies.node_states import add_database, refusal, succeeds, usual_swarm
 from remedies.user import User
 
-CHECKS = "plugin_utils/maintenance/checks.py"
-WORK = "plugin_utils/maintenance/work.py"
-SCHEDULER = "plugin_utils/maintenance/scheduler.py"
+CHECKS = "plugin_utils/operations/maintain/checks.py"
+WORK = "plugin_utils/operations/maintain/work.py"
+SCHEDULER = "plugin_utils/operations/maintain/scheduler.py"
 UPGRADE = {"maintain_engine_version": "newest"}
 
 
@@ -115,7 +115,7 @@ def defect_of_the_new_engine(user: User, words: str) -> None:
         assert "All checks passed" in user.run("maintain", **UPGRADE).output
 
 
-@remedy("plugin_utils/maintenance/progress.py", "Unset backup_cluster_id")
+@remedy("plugin_utils/operations/maintain/progress.py", "Unset backup_cluster_id")
 def backup_of_another_swarm(user: User, words: str) -> None:
     user.world.add_swarm(RED, ["m1"])
     user.world.add_swarm("blue".ljust(25, "0"), ["b1"])
@@ -125,7 +125,7 @@ def backup_of_another_swarm(user: User, words: str) -> None:
     assert is_upgraded(user)
 
 
-@remedy("plugin_utils/maintenance/rounds.py", "maintain_workers_at_a_time is")
+@remedy("plugin_utils/operations/maintain/rounds.py", "maintain_workers_at_a_time is")
 def invalid_number_of_workers(user: User, words: str) -> None:
     usual_swarm(user)
     attempt = refusal(user, "maintain", words, **UPGRADE, maintain_workers_at_a_time="half")
@@ -134,7 +134,7 @@ def invalid_number_of_workers(user: User, words: str) -> None:
     assert is_upgraded(user)
 
 
-@remedy("plugin_utils/maintenance/upgrades.py", "Unset maintain_engine_version for this host")
+@remedy("plugin_utils/operations/maintain/upgrades.py", "Unset maintain_engine_version for this host")
 def engine_without_package(user: User, words: str) -> None:
     usual_swarm(user)
     with changed_answers("swarm_info", lambda call, answer: (answer.get("packages") or {}).update(installed=None)):

@@ -10,8 +10,8 @@ from cases import BLUE, RED, all_up
 from remedies.listing import no_remedy, remedy
 from remedies.user import User
 
-MOVE = "plugin_utils/plans/move_manager.py"
-REJOIN = "plugin_utils/plans/rejoin_manager.py"
+MOVE = "plugin_utils/operations/move_manager/planner.py"
+REJOIN = "plugin_utils/operations/rejoin_manager/planner.py"
 MANAGERS = ["m1", "m2", "m3"]
 
 
@@ -42,7 +42,7 @@ def unchecked_manager(user, words):
     assert failed.failed and not repeated.failed and "nothing to do" in repeated.output
 
 
-@remedy("plugin_utils/recovery/single_manager_move.py", "once running and in the inventory")
+@remedy("plugin_utils/operations/move_manager/single_manager_move.py", "once running and in the inventory")
 def worker_that_missed_the_move(user, words):
     user.world.add_swarm(RED, ["m1"], ["w1"])
     user.world.hosts["m1"]["address"] = "10.0.1.11"

@@ -17,12 +17,12 @@ from remedies.listing import no_remedy, remedy, tested_by
 from remedies.node_states import add_database, refusal, succeeds, usual_swarm
 from remedies.user import User
 
-BOOTSTRAP = "plugin_utils/plans/bootstrap.py"
-REMOVE = "plugin_utils/plans/remove_node.py"
-DRAIN = "plugin_utils/plans/drain_managers.py"
-REBALANCE = "plugin_utils/plans/rebalance.py"
-HISTORY = "plugin_utils/plans/history.py"
-STOPPED_DATA = "plugin_utils/applications/stopped_data.py"
+BOOTSTRAP = "plugin_utils/operations/bootstrap/planner.py"
+REMOVE = "plugin_utils/operations/remove_node/planner.py"
+DRAIN = "plugin_utils/operations/drain_managers/planner.py"
+REBALANCE = "plugin_utils/operations/rebalance/planner.py"
+HISTORY = "plugin_utils/operations/history/planner.py"
+STOPPED_DATA = "plugin_utils/swarm/applications/stopped_data.py"
 IMPACT = "module_utils/workloads/impact.py"
 
 
@@ -63,7 +63,7 @@ def autolock_without_escrow(user: User, words: str) -> None:
     assert f"To do: save {escrow}" in done.output
 
 
-@remedy("plugin_utils/nodes/manager_selection.py", "add address_dynamic to")
+@remedy("plugin_utils/operations/bootstrap/manager_selection.py", "add address_dynamic to")
 def leased_address(user: User, words: str) -> None:
     user.world.add_host("m1")
 
@@ -77,7 +77,7 @@ def leased_address(user: User, words: str) -> None:
     assert user.world.state("m1") == "manager"
 
 
-@remedy("plugin_utils/nodes/successor_data.py", "or add -e swarm_allow_empty_volumes")
+@remedy("plugin_utils/swarm/nodes/successor_data.py", "or add -e swarm_allow_empty_volumes")
 def successor_without_data(user: User, words: str) -> None:
     usual_swarm(user)
     add_database(user, "w1", constraints=["node.hostname==w1"])
@@ -281,10 +281,12 @@ def long_history(user: User, words: str) -> None:
 
 CROWDED = "tests/scenarios/test_rebalance.py::test_services_with_one_task_move_only_by_the_printed_command"
 tested_by(CROWDED, REBALANCE, "To accept that short outage")
-DOWNLOAD = "tests/unit/plugins/plugin_utils/plans/test_restic_release.py::test_the_printed_option_gets_the_binary"
-tested_by(DOWNLOAD, "plugin_utils/calls/restic_release.py", "-e prepare_restic_sha256=", "-e prepare_restic=")
-no_remedy("what was attempted", "plugin_utils/calls/restic_release.py", "get the restic of")
+DOWNLOAD = (
+    "tests/unit/plugins/plugin_utils/operations/prepare/test_restic_release.py::test_the_printed_option_gets_the_binary"
+)
+tested_by(DOWNLOAD, "plugin_utils/framework/calls/restic_release.py", "-e prepare_restic_sha256=", "-e prepare_restic=")
+no_remedy("what was attempted", "plugin_utils/framework/calls/restic_release.py", "get the restic of")
 no_remedy("a cause; the remedy is that of settings/persistence.py", BOOTSTRAP, "would not keep the key")
 no_remedy("a line of the plan", REMOVE, "Will not drain")
-no_remedy("a line of the plan", "plugin_utils/nodes/successor_data.py", "Allowed by")
+no_remedy("a line of the plan", "plugin_utils/swarm/nodes/successor_data.py", "Allowed by")
 no_remedy("a line of the report", HISTORY, "matches nothing in this log")

@@ -14,16 +14,16 @@ from simulated_modules import MODULES
 from simulated_site import Site
 from simulated_swarm import FIRST_ROOT_CA
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.recovery.restore import comparison
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore import comparison
 from remedies.listing import no_remedy, remedy, tested_by
 
-RESTORE = "plugin_utils/plans/restore.py"
-RECOVER = "plugin_utils/plans/recover_quorum.py"
-BRING_BACK = "plugin_utils/plans/bring_nodes_back.py"
-COMPARISON = "plugin_utils/recovery/restore/comparison.py"
-DESCRIPTION = "plugin_utils/recovery/restore/description.py"
-REPLACEMENTS = "plugin_utils/recovery/replacements.py"
-REPORT = "plugin_utils/recovery/rejoin_report.py"
+RESTORE = "plugin_utils/operations/restore/planner.py"
+RECOVER = "plugin_utils/operations/recover_quorum/planner.py"
+BRING_BACK = "plugin_utils/operations/bring_nodes_back/planner.py"
+COMPARISON = "plugin_utils/operations/restore/comparison.py"
+DESCRIPTION = "plugin_utils/operations/restore/description.py"
+REPLACEMENTS = "plugin_utils/operations/restore/replacements.py"
+REPORT = "plugin_utils/swarm/recovery/rejoin_report.py"
 MANAGERS = ("m1", "m2", "m3")
 
 
@@ -47,7 +47,7 @@ def replace(user, name):
     user.world.lose(name)
 
 
-@remedy("plugin_utils/recovery/fencing.py", "If they are gone for good")
+@remedy("plugin_utils/swarm/recovery/fencing.py", "If they are gone for good")
 def silent_managers_are_declared_lost_for_a_recovery(user, words):
     user.world.add_swarm(RED, MANAGERS, ["w1"])
     switch_off(user, "m2", "m3")
@@ -56,7 +56,7 @@ def silent_managers_are_declared_lost_for_a_recovery(user, words):
     assert user.world.has_quorum(RED)
 
 
-@remedy("plugin_utils/recovery/fencing.py", "If they are gone for good")
+@remedy("plugin_utils/swarm/recovery/fencing.py", "If they are gone for good")
 def the_first_step_of_the_runbook_leads_to_the_plan_of_a_new_cluster(user, words):
     user.world.add_swarm(RED, MANAGERS, ["w1"])
     switch_off(user, "m2", "m3")
@@ -65,7 +65,7 @@ def the_first_step_of_the_runbook_leads_to_the_plan_of_a_new_cluster(user, words
     assert user.world.has_quorum(RED)
 
 
-@remedy("plugin_utils/recovery/fencing.py", "If they are gone for good")
+@remedy("plugin_utils/swarm/recovery/fencing.py", "If they are gone for good")
 @remedy(REPORT, "ansible-playbook quorate.swarm.bring_nodes_back")
 def a_silent_manager_is_declared_lost_for_a_restore_and_joins_later(user, words):
     source = archived(user)
@@ -152,7 +152,7 @@ def the_kept_entry_of_a_lost_manager_is_removed(user, words):
     assert all_up(user, 2, 3)
 
 
-@remedy("plugin_utils/recovery/parking.py", "bring back the nodes or the data")
+@remedy("plugin_utils/swarm/recovery/parking.py", "bring back the nodes or the data")
 def a_parked_service_starts_without_its_data(user, words):
     user.world.add_swarm(RED, MANAGERS, ["w1"])
     user.world.swarms[RED]["databases"] = {"db": user.world.hosts["m3"]["node"]}
@@ -189,7 +189,7 @@ def a_confirmed_restore_gets_its_source(user, words):
     assert all_up(user, 3, 4)
 
 
-@remedy("plugin_utils/recovery/restore/source.py", "If you have an archive on the controller")
+@remedy("plugin_utils/operations/restore/source.py", "If you have an archive on the controller")
 def an_archive_outside_the_inventory_is_named(user, words):
     archive = Path(archived(user)["swarm_archive"])
     moved = archive.rename(user.controller / archive.name)
@@ -297,7 +297,7 @@ def the_trust_is_renewed_after_a_restore_without_an_escrow(user, words):
     assert user.world.swarms[RED]["root_ca"] != FIRST_ROOT_CA
 
 
-@remedy("plugin_utils/keys/rotation.py", "ansible-playbook quorate.swarm.rotate_unlock_key")
+@remedy("plugin_utils/framework/keys/rotation.py", "ansible-playbook quorate.swarm.rotate_unlock_key")
 def the_key_is_rotated_after_a_restore_without_an_escrow(user, words):
     source = archived(user, key=KEY)
     user.inventory["swarm_unlock_keys"] = [KEY]
@@ -333,16 +333,16 @@ tested_by(
 )
 tested_by(
     "tests/plans/test_own_swarm.py::test_a_restore_from_a_recovery_point",
-    "plugin_utils/planning/other_swarm.py",
+    "plugin_utils/framework/planning/other_swarm.py",
     "run 'docker swarm leave --force' on",
 )
 tested_by(
     "tests/playbooks/test_newest_backup.py::test_a_limit_to_one_swarm_is_answered_with_its_groups",
-    "plugin_utils/planning/own_groups.py",
+    "plugin_utils/framework/planning/own_groups.py",
     "into a new inventory group",
 )
 no_remedy("a cause", BRING_BACK, "bring_nodes_back_host is {}, but")
-no_remedy("a cause", "plugin_utils/planning/other_swarm.py", "as after docker swarm init")
+no_remedy("a cause", "plugin_utils/framework/planning/other_swarm.py", "as after docker swarm init")
 no_remedy("a line of a plan", RECOVER, "recover_quorum_bring_back is false")
 no_remedy("a line of a plan or a report", RESTORE, "wait for swarm_expect", "would not keep the new one")
 no_remedy("a warning in a plan", REPLACEMENTS, "the backup has no node for")

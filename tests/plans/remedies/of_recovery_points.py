@@ -15,12 +15,15 @@ from cases import BLUE, RED
 from simulated.restic import Restic
 from simulated_modules import MODULES
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import Listing, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchives
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.damage import DamagedSnapshot, RepositoryDamage
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification import lost_copies
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.damage import (
+    DamagedSnapshot,
+    RepositoryDamage,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification import lost_copies
 from remedies.data_site import (
     add_secondary,
     back_up,
@@ -33,19 +36,19 @@ from remedies.data_site import (
 )
 from remedies.listing import remedy, tested_by
 
-REPOSITORY = "plugin_utils/data/access/repository.py"
-COPYING = "plugin_utils/data/backup/copying.py"
-STORING = "plugin_utils/data/backup/storing.py"
-SUSPECTS = "plugin_utils/data/backup/suspects.py"
-POINTS = "plugin_utils/data/point/points.py"
-PRUNING = "plugin_utils/data/removal/pruning.py"
-CATALOG = "plugin_utils/data/stored/catalog.py"
-REMOVE = "plugin_utils/plans/remove_points.py"
-VERIFY = "plugin_utils/plans/verify_backup.py"
+REPOSITORY = "plugin_utils/stores/points/access/repository.py"
+COPYING = "plugin_utils/stores/points/backup/copying.py"
+STORING = "plugin_utils/stores/points/backup/storing.py"
+SUSPECTS = "plugin_utils/operations/backup_data/suspects.py"
+POINTS = "plugin_utils/stores/points/point/points.py"
+PRUNING = "plugin_utils/stores/points/removal/pruning.py"
+CATALOG = "plugin_utils/stores/points/stored/catalog.py"
+REMOVE = "plugin_utils/operations/remove_points/planner.py"
+VERIFY = "plugin_utils/operations/verify_backup/planner.py"
 
 tested_by(
     "tests/scenarios/test_prepare_hardened.py::test_following_its_advice_leads_to_a_backup",
-    "plugin_utils/data/access/forward.py",
+    "plugin_utils/stores/points/access/forward.py",
     "reach swarm_data_repository",
 )
 
@@ -191,7 +194,7 @@ def restic_has_skipped_a_snapshot(user, words):
     assert reads_all_data(user, lambda: user.paste(failed.after(words)))
 
 
-@remedy("plugin_utils/data/verification/lost_copies.py", "To find it")
+@remedy("plugin_utils/stores/points/verification/lost_copies.py", "To find it")
 def a_test_restore_has_met_corrupt_data(user, words):
     with_data(user)
     back_up(user)
@@ -311,7 +314,7 @@ def points_are_listed(user, words):
     assert point_ids(user) == [newest] and "now has 1 recovery point." in removal.output.splitlines()[-1]
 
 
-@remedy("plugin_utils/data/point/verification_record.py", "To replace it")
+@remedy("plugin_utils/stores/points/point/verification_record.py", "To replace it")
 def the_verification_record_is_damaged(user, words):
     with_data(user)
     back_up(user)
@@ -350,11 +353,16 @@ def corrected(file, words, playbook, **mistake):
 
 
 corrected(REMOVE, "use remove_points_ids", "remove_points", remove_points_ids="latest")
-corrected("plugin_utils/plans/list_backups.py", "use list_backups_inspect", "list_backups", list_backups_inspect=-1)
+corrected(
+    "plugin_utils/operations/list_backups/planner.py",
+    "use list_backups_inspect",
+    "list_backups",
+    list_backups_inspect=-1,
+)
 corrected(VERIFY, "in verify_backup_data_select matches nothing", "verify_backup", verify_backup_data_select="typo")
 corrected(VERIFY, "swarm_archive is set", "verify_backup", swarm_archive="/srv/archive.tar.gz")
 corrected(
-    "plugin_utils/data/verification/reading.py",
+    "plugin_utils/stores/points/verification/reading.py",
     "use verify_backup_read_parts",
     "verify_backup",
     verify_backup_read_parts=999,
@@ -363,12 +371,12 @@ corrected(
 
 tested_by(
     "tests/playbooks/test_backup_lists.py::test_an_incomplete_list_passes_only_with_the_printed_option",
-    "plugin_utils/plans/list_backups.py",
+    "plugin_utils/operations/list_backups/planner.py",
     "If those places are lost",
 )
 
 
-@remedy("plugin_utils/data/node_task.py", "Give that copy as swarm_data_repository")
+@remedy("plugin_utils/stores/node_task.py", "Give that copy as swarm_data_repository")
 def a_secondary_repository_cannot_take_the_overwritten_data(user, words):
     with_data(user)
     add_secondary(user)

@@ -19,9 +19,9 @@ from remedies.changed_answers import changed_answers
 from remedies.listing import no_remedy, remedy, tested_by
 from remedies.user import User
 
-BRING_BACK = "plugin_utils/plans/bring_back.py"
-REPLAY = "plugin_utils/plans/replay.py"
-RECREATION = "plugin_utils/recovery/recreation.py"
+BRING_BACK = "plugin_utils/operations/bring_back/planner.py"
+REPLAY = "plugin_utils/operations/replay/planner.py"
+RECREATION = "plugin_utils/swarm/recovery/recreation.py"
 
 
 def archived_swarm(user: User) -> str:

@@ -11,10 +11,10 @@ from simulated_site import Site
 from remedies.listing import remedy, tested_by
 from remedies.user import User
 
-ADVICE = "plugin_utils/repair/advice.py"
-PLAN = "plugin_utils/plans/repair.py"
-CHOICE = "plugin_utils/repair/choice.py"
-DESCRIPTION = "plugin_utils/repair/description.py"
+ADVICE = "plugin_utils/swarm/repair/advice.py"
+PLAN = "plugin_utils/operations/repair/planner.py"
+CHOICE = "plugin_utils/swarm/repair/choice.py"
+DESCRIPTION = "plugin_utils/operations/repair/description.py"
 MANAGERS = ["m1", "m2", "m3"]
 
 
@@ -179,7 +179,7 @@ def renumbered_host(user, words):
 
 tested_by(
     "tests/scenarios/test_repair.py::test_a_running_manager_without_a_second_host_follows_the_runbook",
-    "plugin_utils/repair/rescue.py",
+    "plugin_utils/swarm/repair/rescue.py",
     "When its containers may stop",
 )
 tested_by(

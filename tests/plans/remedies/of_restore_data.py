@@ -20,11 +20,11 @@ from test_cancel_restore import RESTORING, kill, queue_of
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
 from remedies.listing import no_remedy, remedy, tested_by
 
-PLAN = "plugin_utils/plans/restore_data.py"
-CHOICE = "plugin_utils/data/restore/choice_lines.py"
-HISTORY = "plugin_utils/data/restore/history.py"
-UNDOING = "plugin_utils/data/restore/undoing.py"
-UNFINISHED = "plugin_utils/data/restore/unfinished_restore.py"
+PLAN = "plugin_utils/operations/restore_data/planner.py"
+CHOICE = "plugin_utils/stores/points/restore/choice_lines.py"
+HISTORY = "plugin_utils/stores/points/choice/history.py"
+UNDOING = "plugin_utils/stores/points/restore/undoing.py"
+UNFINISHED = "plugin_utils/stores/points/restore/unfinished_restore.py"
 QUEUE = {"restore_data": "service/queue"}
 CONFIRMED = {"restore_data_confirmed": True}
 IN_PLACE = "tests/scenarios/test_large_data.py"
@@ -86,7 +86,7 @@ def crash_queue_on_corrupt_data(user):
     return mock.patch.dict(MODULES, swarm_info=swarm_info)
 
 
-@remedy("plugin_utils/data/restore/commands.py", "ansible-playbook quorate.swarm.restore_data")
+@remedy("plugin_utils/stores/points/restore/commands.py", "ansible-playbook quorate.swarm.restore_data")
 @remedy(CHOICE, "To print the plan that restores it")
 def the_service_fails_on_its_restored_data(user, dummy):
     with crash_queue_on_corrupt_data(user):
@@ -235,7 +235,7 @@ def only_network_storage_is_named(user, words):
     assert user.world.swarms[RED]["data_at_start"]["w1"]["db"] == "orders"
 
 
-@remedy("plugin_utils/data/restore/restoring.py", "To replace its content")
+@remedy("plugin_utils/stores/points/restore/restoring.py", "To replace its content")
 def network_storage_was_left_out(user, words):
     _change_network_storage(user)
     assert not user.paste(user.run("restore_data", restore_data="all", **CONFIRMED).after(words)).failed

@@ -13,8 +13,8 @@ from test_restore_files import restored
 from remedies.listing import remedy
 from remedies.of_restore_data import back_up
 
-PLAN = "plugin_utils/plans/restore_files.py"
-EXTRACTING = "plugin_utils/data/restore/extracting.py"
+PLAN = "plugin_utils/operations/restore_files/planner.py"
+EXTRACTING = "plugin_utils/operations/restore_files/extracting.py"
 QUEUE = {"source": "queue-1"}
 DIRECTORY = {"directory": "/srv/out"}
 

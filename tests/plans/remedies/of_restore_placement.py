@@ -9,7 +9,7 @@ import dataclasses
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import with_restoring
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import (
     OPTIONAL_LINEAGE,
     Flaw,
     SavedImage,
@@ -19,13 +19,13 @@ from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_task
 from remedies.listing import remedy, tested_by
 from remedies.restore_planner import PlanningUser
 
-PLAN = "plugin_utils/plans/restore_data.py"
-COPIES = "plugin_utils/data/restore/copy_choice.py"
-COVERAGE = "plugin_utils/data/restore/live_coverage.py"
-IMAGES = "plugin_utils/data/restore/image_restore.py"
-JOBS = "plugin_utils/data/restore/restore_jobs.py"
-LIVE = "plugin_utils/data/restore/live_restore.py"
-NETWORK = "plugin_utils/data/restore/network_restore.py"
+PLAN = "plugin_utils/operations/restore_data/planner.py"
+COPIES = "plugin_utils/stores/points/choice/copy_choice.py"
+COVERAGE = "plugin_utils/operations/restore_data/live_coverage.py"
+IMAGES = "plugin_utils/operations/restore_data/image_restore.py"
+JOBS = "plugin_utils/stores/points/restore/restore_jobs.py"
+LIVE = "plugin_utils/stores/points/restore/live_restore.py"
+NETWORK = "plugin_utils/stores/points/restore/network_restore.py"
 ON_HOSTS = "tests/scenarios/test_restore_data_advice.py::test_the_printed_docker_commands_work"
 
 DB = copy_of("db", "w1", use("db", "db", 1))
@@ -37,7 +37,7 @@ QUEUES = [copy_of("q1", "w1", use("queue", SLOTS, 1)), copy_of("q2", "w2", use("
 
 tested_by(ON_HOSTS, LIVE, "docker service scale")
 tested_by(ON_HOSTS, JOBS, "docker service update --detach --force", "docker service update --detach --label-add")
-tested_by(ON_HOSTS, "plugin_utils/data/restore/verdict.py", "docker volume rm")
+tested_by(ON_HOSTS, "plugin_utils/operations/restore_data/verdict.py", "docker volume rm")
 tested_by(ON_HOSTS, COVERAGE, "quorate.swarm.bring_back")
 
 
@@ -158,7 +158,7 @@ def the_data_of_an_image_is_on_a_lost_node(dummy, words):
     assert user.follow(user.refused("image/web"), words) == {"w1": ["pages@w1"]} and user.plan.steps["w1"].images
 
 
-@remedy("plugin_utils/data/restore/moved_tags.py", "load the former one")
+@remedy("plugin_utils/stores/points/restore/moved_tags.py", "load the former one")
 def a_service_fails_after_its_tag_has_moved(dummy, words):
     web = app("web", "pages")
     web.tasks[0]["Status"]["State"] = "failed"

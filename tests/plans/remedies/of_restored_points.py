@@ -13,14 +13,14 @@ from simulated_modules import MODULES
 from test_cancel_restore import queue_of
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import BindSource, Ledger
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.image_outlook import image_outlook
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.lost_swarm import DataPlan
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.images import wanted_images
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.selection import DataSelection
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.sources.settings import Selector
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.images import wanted_images
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice.succession import Succession
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import BindSource, Ledger
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.image_outlook import image_outlook
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.lost_swarm import DataPlan
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.results import ChosenPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources.selection import DataSelection
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources.settings import Selector
 from ansible_collections.quorate.swarm.tests.unit import hosts
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import (
     app,
@@ -36,12 +36,14 @@ from remedies.of_restore_data import back_up, crash_queue_on_corrupt_data, queue
 from remedies.restore_planner import typed
 from remedies.user import Attempt
 
-LOST_SWARM = "plugin_utils/data/restore/lost_swarm.py"
-OUTLOOK = "plugin_utils/data/restore/image_outlook.py"
+LOST_SWARM = "plugin_utils/stores/points/restore/lost_swarm.py"
+OUTLOOK = "plugin_utils/stores/points/restore/image_outlook.py"
 LATEST = {"swarm_recovery_point": "latest"}
 
-no_remedy("what was attempted", "plugin_utils/data/restore/late_data.py", "in restore_first")
-no_remedy("a warning of a plan", "plugin_utils/data/restore/restoring.py", "which the recovery point does not have")
+no_remedy("what was attempted", "plugin_utils/operations/restore/late_data.py", "in restore_first")
+no_remedy(
+    "a warning of a plan", "plugin_utils/stores/points/restore/restoring.py", "which the recovery point does not have"
+)
 
 
 def _lose(user, *names):
@@ -49,7 +51,7 @@ def _lose(user, *names):
         user.world.lose(name)
 
 
-@remedy("plugin_utils/data/restore/service_outcome.py", "try older data")
+@remedy("plugin_utils/stores/points/restore/service_outcome.py", "try older data")
 def a_service_of_a_restored_swarm_fails_on_its_data(user, words):
     with crash_queue_on_corrupt_data(user):
         back_up(user, "healthy", days_ago=3)
@@ -61,7 +63,7 @@ def a_service_of_a_restored_swarm_fails_on_its_data(user, words):
     assert queue_content(user) == "healthy"
 
 
-@remedy("plugin_utils/data/restore/choice_lines.py", "afterwards run")
+@remedy("plugin_utils/stores/points/restore/choice_lines.py", "afterwards run")
 def a_replay_offers_a_kept_copy_of_the_former_swarm(user, words):
     """The new swarm has a backup of its own by the time that the user takes the offer."""
     back_up(user, "a full queue " * 100, days_ago=3)
@@ -109,7 +111,7 @@ def _other_content_in_db():
     return mock.patch.dict(MODULES, swarm_data_restore=swarm_data_restore)
 
 
-@remedy("plugin_utils/data/restore/other_content.py", "To take the backup and set the content aside")
+@remedy("plugin_utils/stores/points/restore/other_content.py", "To take the backup and set the content aside")
 def a_new_host_has_other_content(user, words):
     back_up(user)
     _lose(user)
@@ -123,7 +125,7 @@ def a_new_host_has_other_content(user, words):
 
 tested_by(
     "tests/scenarios/test_newer_than_point.py::test_the_printed_command_brings_the_later_objects_back",
-    "plugin_utils/recovery/restore/source.py",
+    "plugin_utils/operations/restore/source.py",
     "newer than the recovery point",
 )
 
@@ -137,7 +139,7 @@ def an_archive_and_a_point_are_named(user, words):
     assert data_of(user) == DATA
 
 
-@remedy("plugin_utils/data/restore/succession.py", "Name the host that gets that data")
+@remedy("plugin_utils/stores/points/choice/succession.py", "Name the host that gets that data")
 def the_hosts_have_other_names(user, words):
     back_up(user)
     _lose(user)

@@ -18,14 +18,18 @@ from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.trial import BACKUP, BACKUP_DATA, ScheduleTrial
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.trial import (
+    BACKUP,
+    BACKUP_DATA,
+    ScheduleTrial,
+)
 from remedies.listing import no_remedy, remedy, tested_by
 from remedies.node_states import refusal, succeeds
 from remedies.user import User
 
-PLANNER = "plugin_utils/plans/schedule.py"
-TRIAL = "plugin_utils/scheduling/trial.py"
-PREFLIGHT = "plugin_utils/scheduling/preflight.py"
+PLANNER = "plugin_utils/operations/schedule/planner.py"
+TRIAL = "plugin_utils/operations/schedule/trial.py"
+PREFLIGHT = "plugin_utils/operations/schedule/preflight.py"
 UNITS = "/etc/systemd/system"
 #: By the words of a remedy: the options that are refused, and their correction.
 CORRECTIONS: dict[str, tuple[Json, Json]] = {
@@ -246,7 +250,7 @@ tested_by(
     "If it has one, add",
 )
 PASTED = "tests/scenarios/test_schedule_trial.py::test_the_runbook_and_the_pasted_remedy_give_a_timer_that_backs_up"
-tested_by(PASTED, "plugin_utils/scheduling/invocation.py", "-e {}")
+tested_by(PASTED, "plugin_utils/operations/schedule/invocation.py", "-e {}")
 no_remedy("a cause", PLANNER, "all users could read")
 no_remedy("a line of the report", PLANNER, "The command was not tried")
 no_remedy("explains the remedy before it", TRIAL, "A schedule reads its settings")

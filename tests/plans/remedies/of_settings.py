@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from remedies.listing import no_remedy, tested_by
 
-SETTINGS = "plugin_utils/settings"
-UNIT = "tests/unit/plugins/plugin_utils/settings"
+SETTINGS = "plugin_utils/framework/settings"
+UNIT = "tests/unit/plugins/plugin_utils/framework/settings"
 
 tested_by(
     f"{UNIT}/test_play_hosts.py::test_the_printed_option_finds_the_hosts",
@@ -49,8 +49,12 @@ no_remedy(
     "backup_keep backup_settle_timeout",
     "swarm_backup_directory swarm_engine_service",
 )
-no_remedy("a part of every command", "plugin_utils/runtime/printed_commands.py", "ansible-playbook quorate.swarm.")
-no_remedy("a part of the commands that restore", "plugin_utils/runtime/printed_commands.py", "swarm_data_use_copy")
+no_remedy(
+    "a part of every command", "plugin_utils/framework/runtime/printed_commands.py", "ansible-playbook quorate.swarm."
+)
+no_remedy(
+    "a part of the commands that restore", "plugin_utils/framework/runtime/printed_commands.py", "swarm_data_use_copy"
+)
 no_remedy("a part of the list of replacements", f"{SETTINGS}/removed_names.py", "its 'host' in swarm_archive_on")
 tested_by(
     "tests/playbooks/test_removed_variables.py::test_these_neither_stop_nor_change_a_backup",
@@ -64,7 +68,7 @@ tested_by(
 )
 tested_by(
     "tests/playbooks/test_first_mistakes.py::test_a_report_without_a_directory_is_refused",
-    "plugin_utils/plans/report.py",
+    "plugin_utils/operations/report/planner.py",
     "report_directory is not set",
     "-e report_directory=DIRECTORY",
 )

@@ -11,8 +11,8 @@ from simulated_swarm import FIRST_ROOT_CA
 
 from remedies.listing import remedy, tested_by
 
-UNLOCK = "plugin_utils/plans/unlock.py"
-RENEW = "plugin_utils/plans/renew_trust.py"
+UNLOCK = "plugin_utils/operations/unlock/planner.py"
+RENEW = "plugin_utils/operations/renew_trust/planner.py"
 
 tested_by(
     "tests/scenarios/test_unlock.py::test_the_key_is_read_on_a_manager_that_has_the_quorum",
@@ -64,7 +64,7 @@ def recovery_point_with_old_keys(user, words):
     assert any("complete" in point["tags"] for point in snapshots(user, "points"))
 
 
-@remedy("plugin_utils/backups/later_backup.py", "For a backup that stops nothing")
+@remedy("plugin_utils/operations/renew_trust/later_backup.py", "For a backup that stops nothing")
 def cold_backup_of_the_only_manager(user, words):
     user.world.add_swarm(RED, ["m1"])
     user.inventory["backup_method"] = "cold"

@@ -13,11 +13,11 @@ from ansible.module_utils.common.validation import check_type_bool, check_type_d
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.lists import parse_list
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import is_id
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import ChosenPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.plans import restore_data
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore_data import planner as restore_data
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.points import is_id
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.results import ChosenPoint
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import App, data_play
 from remedies.user import Attempt, User
 

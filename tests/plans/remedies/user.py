@@ -15,7 +15,7 @@ from ansible.parsing.splitter import parse_kv
 from interpreter import COLLECTION, Run
 from simulated_swarm import Json, World
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.specs import spec_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import spec_of
 
 #: One or more options -e. A comma or a full stop before a space belongs to the sentence.
 _OPTIONS = r"""(?:(?<![^\s(])-e (?:'[^']*'|[^\s)]*[^\s.,;:)]) ?)+"""

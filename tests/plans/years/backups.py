@@ -9,19 +9,21 @@ import contextlib
 import datetime
 import json
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import RESTORING
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.new_point import NewPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.node_steps import node_steps
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup.suspects import suspect_warnings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.verification_record import (
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.new_point import NewPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.node_steps import node_steps
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.suspects import suspect_warnings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice import history
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.verification_record import (
     VerificationRecord,
     Verified,
 )
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.verification_store import VerificationStore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.verification_store import (
+    VerificationStore,
+)
 from ansible_collections.quorate.swarm.tests.unit.data_history import History, Stored
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import NODES, app, mount, stored, swarm_of
 from years.record import Upload

@@ -9,16 +9,16 @@ import functools
 import types
 from unittest import mock
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import ResticFailed
-from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lineage import Lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.removal.pruning import remove_points
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore import history
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.verification.overview import read_overview
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import ResticFailed
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import Repository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import copying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice import history
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.removal.pruning import remove_points
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored import catalog
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification.overview import read_overview
 from ansible_collections.quorate.swarm.tests.unit.data_history import MemoryRestic
 from years.oracle import StoredCopy
 from years.shortcuts import QuickBackups

@@ -17,11 +17,12 @@ import types
 from unittest import mock
 
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import new_point, storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, created_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.points import newest_first
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data import new_point
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Point, created_of
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.points import newest_first
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored import catalog
 from ansible_collections.quorate.swarm.tests.unit.partial_results import PartialOutcome
 from years.backups import Backups
 

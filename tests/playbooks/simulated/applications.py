@@ -19,8 +19,8 @@ import dataclasses
 
 from simulated_swarm import Json
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.results import info
 from simulated.call import Call
 from simulated.facts import items_of

@@ -15,14 +15,14 @@ import time
 
 from simulated_swarm import Json, World
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.lineage import Lineage
-from ansible_collections.quorate.swarm.plugins.module_utils.data.lock import Holder
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lineage import Lineage
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lock import Holder
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.data.survey import service_data
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts.survey import service_data
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_backup import DataBackupResult, StoredData
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import DataInfo, VolumeInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_restore import (

@@ -12,7 +12,7 @@ from simulated_swarm import OLD, Json, World
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import model, quorum
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
 
 KINDS = ("services", "networks", "secrets", "configs")
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import cluster_of_name, time_of_name
-from ansible_collections.quorate.swarm.plugins.module_utils.data.staging import unused_path
+from ansible_collections.quorate.swarm.plugins.module_utils.data.staged.staging import unused_path
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_info import StoredArchive, StoredArchives
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_files import Extracted, StoredFile, StoredFiles

@@ -24,7 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.engine_setup
 from ansible_collections.quorate.swarm.plugins.module_utils.results.quorum import QuorumResult, QuorumVerdict
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
 from ansible_collections.quorate.swarm.plugins.module_utils.state.origin_record import StateOrigin
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
 from simulated.applications import application_facts, await_services, service_facts
 from simulated.call import Call, Failed
 from simulated.data import data_facts

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.join_token i
 from ansible_collections.quorate.swarm.plugins.module_utils.results.member import MemberResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.node import NodeDrain, NodeResult, NodeSummary
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import NetworkSettings
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
 from simulated.call import Call, Failed
 from simulated.facts import new_key, nodes_of
 

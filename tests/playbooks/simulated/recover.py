@@ -10,7 +10,7 @@ import dataclasses
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import RaftMemberInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import SwarmObjects
 from ansible_collections.quorate.swarm.plugins.module_utils.results.recover import CompletedRecovery, RecoverResult

@@ -11,11 +11,11 @@ import json
 from pathlib import Path
 from unittest import mock
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import Listing, NoRepository
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access import repository, route_trial, tunnel
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import catalog, grants, stores
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import Listing, NoRepository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access import repository, route_trial, tunnel
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import copying
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored import catalog, grants, stores
 
 
 class Restic:

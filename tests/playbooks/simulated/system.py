@@ -12,7 +12,7 @@ from pathlib import Path
 
 from simulated_swarm import NEW, OLD, Json
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.scheduling.preflight import PreflightFindings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.preflight import PreflightFindings
 from simulated.call import Call, Failed
 from simulated.engine import run_engine
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node, Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import SchedulerNode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.placement import SchedulerNode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.hold import HoldResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import WorkloadInfo
 from ansible_collections.quorate.swarm.plugins.module_utils.results.send_back import SendBackResult
@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     Parking,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.workload import Workloads
-from ansible_collections.quorate.swarm.plugins.plugin_utils.planning.decoding import decode
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
 from simulated.call import Call, Failed
 from simulated.data import applications_of
 from simulated.facts import nodes_of

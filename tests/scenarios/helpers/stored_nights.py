@@ -24,18 +24,29 @@ from .runner import collections_path
 
 sys.path.extend(collections_path().split(":"))
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.repository import DataRepository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.repository import POINTS, VOLUMES, Repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.stores import store_for
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.access.tunnel import Grant, run_with_grant
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.backup import copying, storing
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.data_snapshots import DATA_TAG, SEALING_TAG
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.point.manifest import Point, PointArchive, tags_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.restore.history import Wanted, read_chosen
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.results import CopyOutcome, StoredPoint
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored import grants
-from ansible_collections.quorate.swarm.plugins.plugin_utils.data.stored.catalog import Catalog
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.module_utils.data.store.repository import DataRepository
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.repository import (
+    POINTS,
+    VOLUMES,
+    Repository,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.stores import store_for
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.tunnel import Grant, run_with_grant
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.backup import copying, storing
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice.history import Wanted, read_chosen
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.data_snapshots import (
+    DATA_TAG,
+    SEALING_TAG,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import (
+    Point,
+    PointArchive,
+    tags_of,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.results import CopyOutcome, StoredPoint
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored import grants
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.tests.unit import recovery_points
 from ansible_collections.quorate.swarm.tests.unit.backup_node import weaken_key
 

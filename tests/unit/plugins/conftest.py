@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils import wait
-from ansible_collections.quorate.swarm.plugins.module_utils.data import workspace
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes import workspace
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import forwarding
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeApi

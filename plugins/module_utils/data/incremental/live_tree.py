@@ -12,10 +12,10 @@ import time
 import typing as t
 from pathlib import Path
 
-from ...archive.restic_program import FilesVanished, ResticFailed
 from ...parsing.excludes import Excludes
-from ..entries import StoredEntry, read_snapshot, stamp, walk
-from ..repository import DataRepository, DataSnapshot
+from ...restic.restic_program import FilesVanished, ResticFailed
+from ..store.entries import StoredEntry, read_snapshot, stamp, walk
+from ..store.repository import DataRepository, DataSnapshot
 from . import timestamps
 from .parents import Parent, Parents
 

@@ -10,7 +10,7 @@ import typing as t
 from pathlib import Path
 
 from ...host import mounts as mount_table
-from .. import trees
+from ..files import trees
 
 #: These set the ctime at the first write to a mapped page after it has been flushed, and have no other clients.
 _TRUSTED = ("ext4", "xfs", "btrfs")

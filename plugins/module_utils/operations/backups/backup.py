@@ -11,7 +11,7 @@ import time
 import typing as t
 from pathlib import Path
 
-from ...archive import former_snapshot, pruning, verification, writing
+from ...archive import verification, writing
 from ...archive.listing import list_archives
 from ...archive.manifest import archive_name
 from ...archive.retention import rules_of, series_of
@@ -43,6 +43,7 @@ from ..hosts.startable import require_startable
 from ..keys.raft_key import require_usual_autolock
 from ..nodes.earlier_stop import wait_for_earlier_stop
 from ..workloads.hold import release_leftovers
+from . import former_snapshot, pruning
 from .guards import require_own_state, require_private_directory, require_quorum_without, require_stoppable_leader
 from .own_workloads import OwnWorkloads
 from .resumption import TRANSIENT, Resumption

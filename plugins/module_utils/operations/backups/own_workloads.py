@@ -8,7 +8,7 @@ from __future__ import annotations
 import time
 
 from ...engine.model import Node
-from ...engine.storage import Policy
+from ...engine.services.storage import Policy
 from ...errors import SwarmError
 from ...module import Host
 from ...results.interruption import Interruption

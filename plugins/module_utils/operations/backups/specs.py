@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ...archive.opened import OpenedArchive
-from ...engine.data_environment import data_environment
+from ...engine.services.data_environment import data_environment
 from ...file_names import NODE_KEY
 from ...raft.protobuf import Region
 from ...raft.workloads import api_node, api_service, environment_of, stored_workloads, version_of

@@ -16,12 +16,12 @@ from ...archive.listing import renamed_archives
 from ...archive.manifest import ENCRYPTED, cluster_of_name, time_of_name
 from ...archive.places import Directory
 from ...archive.restic import TAG
-from ...archive.restic_program import OPEN_TIMEOUT, ResticProgram, environment_of, parse_reply
 from ...archive.retention import archive_copies
 from ...archive.verification import verify
 from ...errors import BadArchive, SwarmError
 from ...listing import abridged, counted
 from ...module import Host
+from ...restic.restic_program import OPEN_TIMEOUT, ResticProgram, environment_of, parse_reply
 from ...results.archive_info import StoredArchive, StoredArchives
 
 _KINDS = ("node", "service", "network", "secret", "config")

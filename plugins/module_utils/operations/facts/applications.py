@@ -13,13 +13,13 @@ import re
 import time
 import typing as t
 
-from ...data.locations import service_of
+from ...data.volumes.locations import service_of
 from ...encoding import Json
-from ...engine.activity import idle_count, resting_tasks
 from ...engine.client import QUICK, Engine
 from ...engine.model import TASK_ID_LABEL, Node, Task, subnets_of
-from ...engine.placement import REPLACED
-from ...engine.running_tasks import (
+from ...engine.services.activity import idle_count, resting_tasks
+from ...engine.services.placement import REPLACED
+from ...engine.services.running_tasks import (
     PROBATION,
     by_service,
     completed_count,
@@ -29,9 +29,9 @@ from ...engine.running_tasks import (
     running_tasks,
     with_true_counts,
 )
-from ...engine.task_errors import MISSING_IMAGE
+from ...engine.services.task_errors import MISSING_IMAGE
 from ...errors import EngineError, QuorumLost, TimedOut, Unsettled
-from ...host.listening import listening_ports
+from ...host.network.listening import listening_ports
 from ...module import Host
 from ...moment import seconds_of
 from ...results.info import ApplicationsInfo, LocalNetwork, PublishedPort

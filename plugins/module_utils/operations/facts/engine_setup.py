@@ -10,11 +10,11 @@ import re
 import typing as t
 from pathlib import Path
 
-from ...data.locations import ANONYMOUS, obstacle_of
+from ...data.volumes.locations import ANONYMOUS, obstacle_of
 from ...encoding import Json
 from ...engine.client import QUICK, Engine
-from ...engine.placement import SchedulerNode, constraints_of, qualifies
-from ...engine.storage import bound_path, driver_of, is_network_file_system, mounts_of, mounts_socket
+from ...engine.services.placement import SchedulerNode, constraints_of, qualifies
+from ...engine.services.storage import bound_path, driver_of, is_network_file_system, mounts_of, mounts_socket
 from ...errors import SwarmError
 from ...host.daemon_config import read_config
 from ...host.mounts import mount_points

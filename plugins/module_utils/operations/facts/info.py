@@ -19,12 +19,12 @@ import time
 import typing as t
 from pathlib import Path
 
-from ...data.image_store import image_store, unused_store
+from ...data.containers.image_store import image_store, unused_store
 from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.host_storage import HostStorage
 from ...engine.model import Cluster, LocalState, Task, item_of, subnets_of
-from ...engine.storage import Policy
+from ...engine.services.host_storage import HostStorage
+from ...engine.services.storage import Policy
 from ...engine.survey import Survey, survey
 from ...errors import MissingLibrary, SwarmError
 from ...host.activation import active_units
@@ -225,7 +225,7 @@ def storage_subset(host: Host, found: Survey) -> HostStorage | None:
 
 
 def data_subset(host: Host, is_manager: bool) -> DataInfo:
-    from ..data.survey import data_facts
+    from .survey import data_facts
 
     try:
         return data_facts(host.engine, is_manager, host.state.path.parent)
@@ -288,13 +288,13 @@ def symptoms_subset(host: Host, services: t.Iterable[Json]) -> SymptomsInfo:
 
 
 def wants_reboot(host: Host) -> bool:
-    from ...host.packages import package_manager
+    from ...host.software.packages import package_manager
 
     return package_manager(host.run).wants_reboot()
 
 
 def package_facts(host: Host) -> PackageInfo:
-    from ...host.packages import package_manager
+    from ...host.software.packages import package_manager
 
     manager = package_manager(host.run)
     facts = manager.facts()

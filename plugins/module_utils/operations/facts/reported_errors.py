@@ -11,9 +11,9 @@ import typing as t
 
 from ...encoding import Json
 from ...engine.model import Task
-from ...engine.running_tasks import by_service
+from ...engine.services.running_tasks import by_service
+from ...engine.services.task_problems import TaskProblem, is_suspect, task_problems
 from ...engine.survey import Survey
-from ...engine.task_problems import TaskProblem, is_suspect, task_problems
 from ...host import journal
 from ...module import Host
 from ...redaction import redacted

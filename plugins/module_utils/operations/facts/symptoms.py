@@ -14,7 +14,7 @@ from pathlib import Path
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import TASK_ID_LABEL
-from ...engine.volume_origins import actual_origins, wanted_origins
+from ...engine.services.volume_origins import actual_origins, wanted_origins
 from ...errors import EngineError
 from ...host import boot
 from ...module import Host

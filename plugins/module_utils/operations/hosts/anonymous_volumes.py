@@ -16,11 +16,11 @@ import re
 import stat
 import typing as t
 
-from ...data.locations import ANONYMOUS, is_started, obstacle_of
+from ...data.volumes.locations import ANONYMOUS, is_started, obstacle_of
 from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.registry_service import is_registry_cache
-from ...engine.storage import AnonymousVolume
+from ...engine.services.registry_service import is_registry_cache
+from ...engine.services.storage import AnonymousVolume
 from ...errors import EngineError
 from ...moment import moment
 from ...workloads.workload import volumes_of

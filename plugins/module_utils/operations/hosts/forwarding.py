@@ -12,7 +12,7 @@ import typing as t
 
 from ...address import host_of, split_address
 from ...errors import SwarmError
-from ...host.own_addresses import OwnAddresses, is_ip_address
+from ...host.network.own_addresses import OwnAddresses, is_ip_address
 from ...module import Host
 from . import fence
 

@@ -22,8 +22,9 @@ from ...engine.client import QUICK, Engine
 from ...engine.model import LocalState
 from ...engine.survey import Survey, survey
 from ...errors import EngineError, SwarmError
-from ...host import firewall, journal
+from ...host import journal
 from ...host.daemon_config import read_config
+from ...host.network import firewall
 from ...module import Host
 from ...results.info import GOSSIP_PORT
 from ...results.overlay import AbsentPeer, OverlayInfo, OverlayNetwork

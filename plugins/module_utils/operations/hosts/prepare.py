@@ -11,12 +11,12 @@ import sys
 from pathlib import Path
 
 from ...errors import DaemonFailed, MissingLibrary, PermissionDenied, Refused, SwarmError
-from ...host import environment_builder, private_environment
 from ...host.daemon import Daemon
 from ...host.disk import replace_file
-from ...host.library_probe import MISSING
-from ...host.packages import PackageManager, package_manager
-from ...host.requirements import (
+from ...host.software import environment_builder, private_environment
+from ...host.software.library_probe import MISSING
+from ...host.software.packages import PackageManager, package_manager
+from ...host.software.requirements import (
     CRC32C,
     REQUIREMENTS,
     RESTIC_REMEDY,

@@ -11,8 +11,8 @@ import socket
 import typing as t
 
 from ...encoding import Json
-from ...host import overlay
-from ...host.overlay_tcp import nodes_answering_tcp
+from ...host.network import overlay
+from ...host.network.overlay_tcp import nodes_answering_tcp
 from ...results.overlay import PathProbe
 
 #: Seconds for an answer. TCP repeats a lost SYN after one second.

@@ -10,13 +10,13 @@ import socket
 import typing as t
 from pathlib import Path
 
-from ...data.copy_ages import read_copies
-from ...data.locations import content_path, obstacle_of, service_of
-from ...data.restore_records import RestoreRecords
-from ...data.volume_guard import guarded_volumes
+from ...data.volumes.copy_ages import read_copies
+from ...data.volumes.locations import content_path, obstacle_of, service_of
+from ...data.volumes.restore_records import RestoreRecords
+from ...data.volumes.volume_guard import guarded_volumes
 from ...encoding import Json
 from ...engine.client import PATIENT, Engine
-from ...engine.host_storage import HostStorage, TaskContainer
+from ...engine.services.host_storage import HostStorage, TaskContainer
 from ...errors import Unreachable, Unsettled
 from ...module import Host
 from ...moment import moment

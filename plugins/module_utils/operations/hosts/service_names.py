@@ -14,7 +14,7 @@ from ...encoding import Json
 from ...engine.client import QUICK, Engine
 from ...engine.model import TASK_ID_LABEL
 from ...errors import EngineError
-from ...host import embedded_dns
+from ...host.network import embedded_dns
 from ...results.overlay import LocalTask, NameProbe, UnannouncedTask
 from .probes import is_usable, obstacle
 

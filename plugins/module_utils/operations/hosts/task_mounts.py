@@ -10,11 +10,11 @@ import json
 import typing as t
 from pathlib import Path
 
-from ...data.shares import real_path
-from ...data.trees import mount_point_of
+from ...data.files.shares import real_path
+from ...data.files.trees import mount_point_of
 from ...encoding import Json
 from ...engine.client import QUICK, Engine
-from ...engine.storage import bound_path, is_system_path, paths_overlap
+from ...engine.services.storage import bound_path, is_system_path, paths_overlap
 from ...errors import EngineError
 from ...host.disk import replace_file
 from ...host.mounts import Mounts

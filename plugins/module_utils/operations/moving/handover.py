@@ -12,10 +12,10 @@ import time
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import Activity, activity_of, runs_to_completion
 from ...engine.model import Task, replicas_of
-from ...engine.placement import SchedulerNode, constraints_of, is_active, qualifies
-from ...engine.running_tasks import PROBATION, is_on_probation
+from ...engine.services.activity import Activity, activity_of, runs_to_completion
+from ...engine.services.placement import SchedulerNode, constraints_of, is_active, qualifies
+from ...engine.services.running_tasks import PROBATION, is_on_probation
 from ...engine.survey import survey
 from ...errors import Refused, Unsettled, UpdateFailed
 from ...host.critical import ended_with_controller
@@ -43,7 +43,7 @@ from ...workloads.overrides.hold_label import HOLD
 from ...workloads.overrides.registry import original_spec, overrides_of
 from ...workloads.overrides.restoring_label import restored_point
 from ...workloads.overrides.spec_edits import with_constraints, with_label, with_replicas, without_label
-from ..data import services
+from ..restore_data import services
 from ..workloads.placer import write_final_spec
 from .source_hold import hold_on_source, is_held_for, release_from_source
 

@@ -8,15 +8,15 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from ...data import network, partial_trees, trees
-from ...data.docker_command import DockerCommand
-from ...data.image_store import pull_problem
-from ...data.locations import Volumes, name_of, service_of
-from ...data.login_files import has_logins
-from ...data.move_staging import MoveStaging, TargetStaging
-from ...data.private import PrivatePlaces
+from ...data.containers.docker_command import DockerCommand
+from ...data.containers.image_store import pull_problem
+from ...data.files import network, trees
+from ...data.files.private import PrivatePlaces
+from ...data.staged import partial_trees
+from ...data.staged.login_files import has_logins
+from ...data.volumes.locations import Volumes, name_of, service_of
 from ...encoding import Json
-from ...engine.storage import is_system_path
+from ...engine.services.storage import is_system_path
 from ...errors import Refused
 from ...host import mounts as mount_table
 from ...host.disk import room
@@ -24,7 +24,8 @@ from ...module import Host
 from ...parsing.excludes import NOTHING
 from ...results.data_move import DataMoveResult, InspectedData
 from ...transfer.rsync import require_rsync
-from ..data.restore_checks import require_movable, users_of, volumes_here
+from ..restore_data.restore_checks import require_movable, users_of, volumes_here
+from .move_staging import MoveStaging, TargetStaging
 
 
 def inspect(host: Host) -> DataMoveResult:

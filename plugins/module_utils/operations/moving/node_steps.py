@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...data.lock import hold_data_lock
+from ...data.volumes.lock import hold_data_lock
 from ...errors import Refused
 from ...module import Host
 from ...results.data_move import DataMoveResult

@@ -11,7 +11,7 @@ import math
 import time
 import typing as t
 
-from ...data import trees
+from ...data.files import trees
 from ...encoding import encode
 from ...errors import CopyFailed, SwarmError, TimedOut
 from ...results.data_move import CopyProgress

@@ -9,18 +9,18 @@ The data is set aside before its last pass. So nothing can write to it after it 
 from __future__ import annotations
 
 from ...address import LOOPBACK
-from ...data import selinux, trees
-from ...data.lineage import lineage_file, read_lineage, replace_record
-from ...data.move_staging import SourceStaging, discard_all
-from ...data.parent_directories import describe_parents
+from ...data.files import selinux, trees
+from ...data.volumes.lineage import lineage_file, read_lineage, replace_record
+from ...data.volumes.parent_directories import describe_parents
 from ...host.critical import uninterrupted
 from ...module import Host
 from ...results.data_move import DataMoveResult, Origin
 from ...transfer import server
 from ...transfer.session import Session
 from ...workloads.move_record import Move
-from ..data.restore_checks import require_unused, volumes_here
+from ..restore_data.restore_checks import require_unused, volumes_here
 from .inspection import require_plain
+from .move_staging import SourceStaging, discard_all
 
 #: Seconds for which the server outlives a dead controller, on top of the wait for the containers.
 _IDLE_TIMEOUT = 180

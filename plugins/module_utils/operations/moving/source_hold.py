@@ -12,8 +12,8 @@ import dataclasses
 
 from ...encoding import Json
 from ...engine.client import Engine
-from ...engine.placement import is_active
-from ...engine.storage import Policy
+from ...engine.services.placement import is_active
+from ...engine.services.storage import Policy
 from ...workloads.impact import Event, impact_of
 from ...workloads.move_record import Move
 from ...workloads.overrides.hold_label import Hold

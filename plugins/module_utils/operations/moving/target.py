@@ -10,10 +10,9 @@ import json
 from pathlib import Path
 
 from ...address import LOOPBACK
-from ...data import selinux, trees
-from ...data.docker_command import DockerCommand
-from ...data.lineage import write_lineage
-from ...data.move_staging import TargetStaging, discard_all
+from ...data.containers.docker_command import DockerCommand
+from ...data.files import selinux, trees
+from ...data.volumes.lineage import write_lineage
 from ...errors import CopyFailed, Refused
 from ...host.critical import uninterrupted
 from ...host.disk import replace_file
@@ -23,9 +22,10 @@ from ...results.data_move import DataMoveResult, Origin
 from ...transfer.rsync import Route, RsyncMirror
 from ...transfer.session import Session
 from ...workloads.move_record import Move, MovePhase
-from ..data.restore_checks import require_unused, volumes_here
+from ..restore_data.restore_checks import require_unused, volumes_here
 from . import passes
 from .inspection import require_plain
+from .move_staging import TargetStaging, discard_all
 from .source import offer_name
 
 

@@ -18,7 +18,7 @@ from pathlib import Path
 from ...engine import releases
 from ...engine.client import Engine
 from ...engine.model import Node
-from ...engine.storage import Policy
+from ...engine.services.storage import Policy
 from ...engine.survey import survey, wait_until_settled
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, TimedOut, Unsettled
 from ...module import Host

@@ -14,8 +14,8 @@ import typing as t
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Node
-from ...engine.placement import is_active
-from ...engine.storage import Policy
+from ...engine.services.placement import is_active
+from ...engine.services.storage import Policy
 from ...errors import ELECTION_ERRORS
 from ...wait import watch
 from ...workloads.finished_jobs import finished_jobs

@@ -10,8 +10,8 @@ import math
 import typing as t
 
 from ...engine.model import Node, Task, is_job
-from ...engine.placement import ENDED, REPLACED
-from ...engine.purpose import is_labelled_one_shot
+from ...engine.services.placement import ENDED, REPLACED
+from ...engine.services.purpose import is_labelled_one_shot
 from ...results.interruption import Interruption
 from ...results.node import DrainSummary
 from ...workloads.impact import Event, Fate, Impact, impact_of

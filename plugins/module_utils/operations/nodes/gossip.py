@@ -17,7 +17,7 @@ import typing as t
 from ...engine.survey import survey
 from ...errors import SwarmError
 from ...file_names import NODE_KEY
-from ...host import gossip, overlay
+from ...host.network import gossip, overlay
 from ...module import Host
 from ...raft import protobuf
 from ...raft.workloads import stored_workloads

@@ -15,7 +15,7 @@ import typing as t
 
 from ...engine.model import Node, is_version
 from ...engine.quorum import managers_of, stop_reasons
-from ...engine.storage import Policy
+from ...engine.services.storage import Policy
 from ...engine.survey import survey
 from ...errors import EngineError, Refused, SwarmError, TimedOut
 from ...host.critical import uninterrupted

@@ -10,7 +10,7 @@ import typing as t
 
 from ...engine.client import Engine
 from ...engine.model import Node
-from ...engine.storage import Policy
+from ...engine.services.storage import Policy
 from ...errors import ELECTION_ERRORS, SwarmError, TimedOut
 from ...wait import wait_for, watch
 from ...workloads import node_rules

@@ -21,8 +21,8 @@ from pathlib import Path
 
 from ...errors import Refused
 from ...file_names import KNOWN_MANAGERS
-from ...host.addresses import ENGINE_INTERFACES, HostAddress
 from ...host.daemon import has_systemd, run_checked, run_in_transient_unit
+from ...host.network.addresses import ENGINE_INTERFACES, HostAddress
 from ...host.runner import Runner
 from ...wait import wait_for
 from ..hosts.fence import probe

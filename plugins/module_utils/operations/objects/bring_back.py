@@ -13,8 +13,9 @@ import functools
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import Activity
-from ...engine.creation import (
+from ...engine.model import Node
+from ...engine.services.activity import Activity
+from ...engine.services.creation import (
     VXLAN_IDS,
     body_of,
     creation_order,
@@ -27,10 +28,9 @@ from ...engine.creation import (
     with_created,
     with_ids,
 )
-from ...engine.host_storage import HostStorage
-from ...engine.model import Node
-from ...engine.placement import SchedulerNode, may_run, qualifies
-from ...engine.storage import Policy, local_data, mounts_of
+from ...engine.services.host_storage import HostStorage
+from ...engine.services.placement import SchedulerNode, may_run, qualifies
+from ...engine.services.storage import Policy, local_data, mounts_of
 from ...errors import Refused, SwarmError, UpdateFailed
 from ...module import Host
 from ...parsing.object_names import parse_object_names

@@ -15,10 +15,10 @@ import typing as t
 from pathlib import Path
 
 from ...encoding import Json
-from ...engine.activity import Activity, activity_of
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.private import require_programs
+from ...engine.services.activity import Activity, activity_of
 from ...errors import BadArchive
 from ...file_names import NODE_KEY
 from ...module import Host

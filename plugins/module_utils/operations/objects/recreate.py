@@ -9,11 +9,11 @@ import dataclasses
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import activity_of
 from ...engine.client import Engine
-from ...engine.creation import VXLAN_IDS, body_of, differences, id_of, name_of, with_ids
 from ...engine.model import Task
-from ...engine.running_tasks import has_all_tasks, update_state
+from ...engine.services.activity import activity_of
+from ...engine.services.creation import VXLAN_IDS, body_of, differences, id_of, name_of, with_ids
+from ...engine.services.running_tasks import has_all_tasks, update_state
 from ...errors import EngineError, SwarmError, TimedOut, Unsettled, UpdateFailed
 from ...raft.past import KINDS
 from ...results.bring_back import ObjectOutcome

@@ -12,9 +12,9 @@ import functools
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import Activity
-from ...engine.creation import differences, name_of, with_ids
 from ...engine.model import Node, replicas_of
+from ...engine.services.activity import Activity
+from ...engine.services.creation import differences, name_of, with_ids
 from ...errors import Refused
 from ...module import Host
 from ...parsing.object_names import parse_object_names

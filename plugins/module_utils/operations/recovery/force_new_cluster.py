@@ -24,12 +24,12 @@ from pathlib import Path
 
 from ...address import host_of
 from ...argspec import VOLUMES
-from ...engine.activity import abandoned_tasks
-from ...engine.host_storage import HOST_STORAGE, HostStorage
 from ...engine.model import Task, version_tuple
-from ...engine.placement import SchedulerNode, eligible_nodes
-from ...engine.running_tasks import by_position, by_service, is_crash_looping
-from ...engine.storage import Policy, bind_paths
+from ...engine.services.activity import abandoned_tasks
+from ...engine.services.host_storage import HOST_STORAGE, HostStorage
+from ...engine.services.placement import SchedulerNode, eligible_nodes
+from ...engine.services.running_tasks import by_position, by_service, is_crash_looping
+from ...engine.services.storage import Policy, bind_paths
 from ...engine.survey import DECISIVE
 from ...errors import DaemonFailed, Refused, SwarmError
 from ...file_names import NODE_KEY

@@ -18,13 +18,13 @@ import time
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import Activity
-from ...engine.host_storage import HostStorage
 from ...engine.model import Task, is_job
-from ...engine.placement import ENDED, REPLACED, SchedulerNode, constraints_of, qualifies
-from ...engine.purpose import JOB, Purpose, purpose_of, restart_condition
-from ...engine.running_tasks import by_position, by_service, has_unfinished_update, is_restarted
-from ...engine.storage import Policy, local_data, mounts_of, rendered
+from ...engine.services.activity import Activity
+from ...engine.services.host_storage import HostStorage
+from ...engine.services.placement import ENDED, REPLACED, SchedulerNode, constraints_of, qualifies
+from ...engine.services.purpose import JOB, Purpose, purpose_of, restart_condition
+from ...engine.services.running_tasks import by_position, by_service, has_unfinished_update, is_restarted
+from ...engine.services.storage import Policy, local_data, mounts_of, rendered
 from ...moment import moment
 from ...raft import edits
 from ...raft.protobuf import Region

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...engine.placement import constraints_of
+from ...engine.services.placement import constraints_of
 from ...raft import edits
 from ...raft.protobuf import Region
 from ...raft.workloads import StoredWorkloads, api_node, api_service

@@ -14,11 +14,11 @@ import time
 import typing as t
 
 from ...encoding import Json
-from ...engine.host_storage import HostStorage
 from ...engine.model import Node
-from ...engine.placement import REPLACED
-from ...engine.previous_spec import forget_previous_spec
-from ...engine.storage import Policy, bind_paths
+from ...engine.services.host_storage import HostStorage
+from ...engine.services.placement import REPLACED
+from ...engine.services.previous_spec import forget_previous_spec
+from ...engine.services.storage import Policy, bind_paths
 from ...errors import ELECTION_ERRORS
 from ...module import Host
 from ...moment import moment_text

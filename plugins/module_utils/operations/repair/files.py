@@ -14,7 +14,7 @@ import typing as t
 from ...address import host_of, split_address
 from ...errors import BadArchive, Refused
 from ...file_names import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, ROOT_CA
-from ...host.addresses import ENGINE_INTERFACES, HostAddress
+from ...host.network.addresses import ENGINE_INTERFACES, HostAddress
 from ...moment import has_expired, moment_text
 from ...raft.objects import StoreObject
 from ...raft.store import RaftMember

@@ -16,13 +16,13 @@ import time
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import resting_tasks
 from ...engine.client import Engine
 from ...engine.model import Task
-from ...engine.placement import REPLACED, is_active
-from ...engine.previous_spec import forget_previous_spec
-from ...engine.purpose import Purpose, is_scheduled, purpose_of
-from ...engine.storage import Policy, local_data
+from ...engine.services.activity import resting_tasks
+from ...engine.services.placement import REPLACED, is_active
+from ...engine.services.previous_spec import forget_previous_spec
+from ...engine.services.purpose import Purpose, is_scheduled, purpose_of
+from ...engine.services.storage import Policy, local_data
 from ...errors import ELECTION_ERRORS, Refused, TimedOut
 from ...moment import moment, moment_text
 from ...wait import watch

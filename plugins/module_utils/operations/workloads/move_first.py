@@ -14,8 +14,8 @@ import typing as t
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
-from ...engine.placement import is_active
-from ...engine.previous_spec import forget_previous_spec
+from ...engine.services.placement import is_active
+from ...engine.services.previous_spec import forget_previous_spec
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...wait import watch
 from ...workloads.overrides.draining_label import DRAINING, drained_nodes, with_draining, without_draining

@@ -8,11 +8,11 @@ from __future__ import annotations
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import resting_tasks
 from ...engine.client import Engine
 from ...engine.model import Task
-from ...engine.purpose import is_labelled_one_shot
-from ...engine.running_tasks import by_service
+from ...engine.services.activity import resting_tasks
+from ...engine.services.purpose import is_labelled_one_shot
+from ...engine.services.running_tasks import by_service
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment, seconds_of
 from ...results.interruption import Interruption

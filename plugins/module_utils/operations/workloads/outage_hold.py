@@ -15,13 +15,13 @@ import time
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import abandoned_tasks, has_started
 from ...engine.client import Engine
 from ...engine.model import Task
-from ...engine.placement import ENDED, REPLACED, is_active, qualifies
-from ...engine.purpose import Purpose, purpose_of, restart_condition
-from ...engine.running_tasks import by_service
-from ...engine.storage import Policy
+from ...engine.services.activity import abandoned_tasks, has_started
+from ...engine.services.placement import ENDED, REPLACED, is_active, qualifies
+from ...engine.services.purpose import Purpose, purpose_of, restart_condition
+from ...engine.services.running_tasks import by_service
+from ...engine.services.storage import Policy
 from ...errors import ELECTION_ERRORS, SwarmError, TimedOut
 from ...module import Host
 from ...moment import moment_text

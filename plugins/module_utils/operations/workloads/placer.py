@@ -19,7 +19,7 @@ import typing as t
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
-from ...engine.running_tasks import is_restarted
+from ...engine.services.running_tasks import is_restarted
 from ...errors import Unsettled, UpdateFailed
 from ...wait import wait_for
 from ...workloads.node_rules import changed_spec

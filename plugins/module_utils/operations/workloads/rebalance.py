@@ -18,8 +18,8 @@ import urllib.parse
 
 from ...encoding import Json
 from ...engine.model import Task, replicas_of
-from ...engine.placement import is_active, nodes_with_port_taken
-from ...engine.storage import AnonymousVolume, Policy, disposable_patterns, is_anonymous, is_named, mounts_of
+from ...engine.services.placement import is_active, nodes_with_port_taken
+from ...engine.services.storage import AnonymousVolume, Policy, disposable_patterns, is_anonymous, is_named, mounts_of
 from ...engine.survey import survey
 from ...errors import ELECTION_ERRORS, EngineError, Refused, SwarmError, Unsettled, UpdateFailed
 from ...host.critical import uninterrupted

@@ -8,9 +8,9 @@ from __future__ import annotations
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import unreplaced_tasks
 from ...engine.client import Engine
-from ...engine.running_tasks import update_state
+from ...engine.services.activity import unreplaced_tasks
+from ...engine.services.running_tasks import update_state
 from ...errors import ELECTION_ERRORS, SwarmError
 from ...module import Host
 from ...results.restart import RestartResult

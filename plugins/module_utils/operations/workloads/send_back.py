@@ -13,8 +13,8 @@ import functools
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import Activity, abandoned_tasks, activity_of, resting_tasks, runs_to_completion
 from ...engine.client import Engine
+from ...engine.services.activity import Activity, abandoned_tasks, activity_of, resting_tasks, runs_to_completion
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, UpdateFailed
 from ...module import Host
 from ...moment import moment_text

@@ -10,7 +10,7 @@ import json
 import typing as t
 
 from ...encoding import Json
-from ...engine.storage import LocalData, Policy, local_data
+from ...engine.services.storage import LocalData, Policy, local_data
 from .record_label import PARSE_ERRORS, json_record, labels_of, read_label
 from .spec_edits import placement_of, with_placement, without_label
 

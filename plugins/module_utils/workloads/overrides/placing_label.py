@@ -15,7 +15,7 @@ import json
 import typing as t
 
 from ...encoding import Json
-from ...engine.placement import constraints_of
+from ...engine.services.placement import constraints_of
 from ...errors import Refused
 from .hold_label import without_hold
 from .parking_label import without_parking

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """All labels that change a service temporarily, and the spec as its user wrote it. Pure.
 
-A new temporary change gets a file in this package, a row in OVERRIDES, a finding in plugin_utils/health/checks/overrides.py
+A new temporary change gets a file in this package, a row in OVERRIDES, a finding in plugin_utils/operations/health/checks/overrides.py
 and a section in docs/reference/labels_and_host_files.md.
 """
 

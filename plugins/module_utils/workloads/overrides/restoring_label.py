@@ -9,7 +9,7 @@ import json
 import typing as t
 
 from ...encoding import Json
-from ...engine.activity import Activity
+from ...engine.services.activity import Activity
 from .record_label import json_record, labels_of, read_label
 from .spec_edits import (
     exclusions,

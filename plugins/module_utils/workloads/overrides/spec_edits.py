@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...encoding import Json
-from ...engine.placement import constraints_of
+from ...engine.services.placement import constraints_of
 from .record_label import labels_of
 
 

@@ -1,5 +1,5 @@
 ---
-# The results of swarm_info, for hosts outside the play (plugin_utils/planning/delegation.py).
+# The results of swarm_info, for hosts outside the play (plugin_utils/framework/planning/delegation.py).
 - name: Inspect every host outside the play
   quorate.swarm.swarm_info:
     gather: [nodes, identity, addresses, workloads, volumes, start, storage, engine_setup]

@@ -1,5 +1,5 @@
 ---
-# The last step of bring_nodes_back.yml, for hosts outside the play (plugin_utils/planning/delegation.py).
+# The last step of bring_nodes_back.yml, for hosts outside the play (plugin_utils/framework/planning/delegation.py).
 - name: Start the standalone containers outside the play
   quorate.swarm.swarm_engine:
     state: ready

@@ -1,5 +1,5 @@
 ---
-# The lists of storage.yml, for hosts outside the play (plugin_utils/planning/delegation.py).
+# The lists of storage.yml, for hosts outside the play (plugin_utils/framework/planning/delegation.py).
 - name: List the volumes and task containers outside the play
   quorate.swarm.swarm_storage_info:
     paths: "{{ __swarm_look_for.paths | default([]) }}"

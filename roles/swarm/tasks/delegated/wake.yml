@@ -1,5 +1,5 @@
 ---
-# The starts and unlocks of wake.yml, for hosts outside the play (plugin_utils/planning/delegation.py).
+# The starts and unlocks of wake.yml, for hosts outside the play (plugin_utils/framework/planning/delegation.py).
 - name: Start the engines outside the play
   quorate.swarm.swarm_engine:
     state: "{{ __swarm_wake.start[__swarm_delegate] }}"

@@ -21,7 +21,7 @@ from pathlib import Path
 from ansible import constants
 from ansible.plugins.callback import CallbackBase
 
-PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.plans"
+PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
 #: Added to the first import of every module. Each host keeps its own bytecode, because its Python may be another version.
 PROLOGUE = b"""
 import gc, hashlib, marshal, os, sys, zipimport

@@ -24,9 +24,13 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import places
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.password_record import PasswordRecord, salt_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups import encryption, reencryption, shared_repository
-from ansible_collections.quorate.swarm.plugins.plugin_utils.backups.copy_upkeep import review_archive_copies
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives import (
+    encryption,
+    reencryption,
+    shared_repository,
+)
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.copy_upkeep import review_archive_copies
 from ansible_collections.quorate.swarm.tests.unit import quick_age
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 

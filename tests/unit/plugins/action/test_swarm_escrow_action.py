@@ -18,7 +18,7 @@ from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_escrow import ARGUMENTS, ActionModule
 from ansible_collections.quorate.swarm.plugins.modules import swarm_escrow
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrow import BadEscrow, ProgramStore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow import BadEscrow, ProgramStore
 
 CLUSTER = "2jt0p6gm4hn0gyvm1wtvzf0f5"
 KEYS = ["SWMKEY-1-" + base64.b64encode(bytes([number]) * 32).decode().rstrip("=") for number in range(3)]

@@ -28,9 +28,9 @@ from ansible_collections.quorate.swarm.plugins.action import (
     swarm_info,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
-from ansible_collections.quorate.swarm.plugins.plugin_utils.calls import module_action
-from ansible_collections.quorate.swarm.plugins.plugin_utils.keys.escrowed_call import EscrowedCall
-from ansible_collections.quorate.swarm.plugins.plugin_utils.settings.module_options import SHARED_OPTIONS
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls import module_action
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrowed_call import EscrowedCall
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.module_options import SHARED_OPTIONS
 from ansible_collections.quorate.swarm.tests.unit.configured_escrow import configured_escrow
 from ansible_collections.quorate.swarm.tests.unit.documented import MODULES, options_of
 

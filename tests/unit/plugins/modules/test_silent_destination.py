@@ -9,7 +9,7 @@ import socket
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic_program
+from ansible_collections.quorate.swarm.plugins.module_utils.restic import restic_program
 from ansible_collections.quorate.swarm.plugins.modules import swarm_archive_copy, swarm_archive_fetch
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import restic_program
+from ansible_collections.quorate.swarm.plugins.module_utils.restic import restic_program
 from ansible_collections.quorate.swarm.plugins.modules import swarm_archive_fetch
 from ansible_collections.quorate.swarm.tests.unit.backup_node import Repository
 

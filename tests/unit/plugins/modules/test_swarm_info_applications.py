@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.host import listening
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network import listening
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.modules import swarm_info
 from ansible_collections.quorate.swarm.tests.unit.conftest import RunModule

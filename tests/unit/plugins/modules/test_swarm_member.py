@@ -14,7 +14,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorate.swarm.plugins.module_utils import module
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
-from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.addresses import HostAddress
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import startable
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import join_leave as member
 from ansible_collections.quorate.swarm.plugins.module_utils.state.certificates import Certificate

@@ -10,7 +10,11 @@ import shutil
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon, environment_builder, private_environment
+from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
+from ansible_collections.quorate.swarm.plugins.module_utils.host.software import (
+    environment_builder,
+    private_environment,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import prepare
 from ansible_collections.quorate.swarm.plugins.modules.swarm_requirements import main
 

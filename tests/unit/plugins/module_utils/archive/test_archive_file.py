@@ -22,14 +22,9 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import (
-    extraction,
-    listing,
-    pruning,
-    verification,
-    writing,
-)
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import extraction, listing, verification, writing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import pruning
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
 WAL = "raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal"

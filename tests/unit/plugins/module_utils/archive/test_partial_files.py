@@ -9,7 +9,7 @@ import fcntl
 import os
 from types import SimpleNamespace
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.pruning import prune
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups.pruning import prune
 
 PREFIX = f"swarm_{'c' * 12}_m1"
 

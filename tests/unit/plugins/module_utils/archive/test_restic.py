@@ -17,8 +17,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic import Restic
-from ansible_collections.quorate.swarm.plugins.module_utils.archive.restic_program import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import OPEN_TIMEOUT
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
 pytestmark = needs("restic")

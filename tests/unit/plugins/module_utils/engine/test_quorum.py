@@ -28,8 +28,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
     zone_reasons,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
-from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import OwnAddresses
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.own_addresses import OwnAddresses
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import ENGINES, api_node, managers, recorded
 
 

@@ -14,8 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.survey import Survey
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.verdict import verdict
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Locked
-from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
-from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import OwnAddresses
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.own_addresses import OwnAddresses
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_info, api_node, managers
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.locations import is_system_mount
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.locations import is_system_mount
 from ansible_collections.quorate.swarm.plugins.module_utils.host import data_root, id_ranges
 
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
-from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import OwnAddresses
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.own_addresses import OwnAddresses
 from ansible_collections.quorate.swarm.plugins.module_utils.state.network_settings import (
     NetworkSettings,
     new_raft_address,

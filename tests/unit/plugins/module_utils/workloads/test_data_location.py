@@ -11,7 +11,7 @@ import random
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import LocalData, Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import LocalData, Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.data_location import Status, locate_data
 from ansible_collections.quorate.swarm.tests.unit.task_history import History
 

@@ -9,7 +9,7 @@ import itertools
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of, unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import Hold, with_hold

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import (
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.placement import (
     SchedulerNode,
     capacity_by_node,
     may_run,

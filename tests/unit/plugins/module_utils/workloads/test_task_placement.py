@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import HostStorage
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import SchedulerNode
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import HostStorage
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.placement import SchedulerNode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import PastTask
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_map import NodeMap

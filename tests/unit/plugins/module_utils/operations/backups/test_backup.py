@@ -19,7 +19,7 @@ from typing import Any, Callable
 import pytest
 import requests.exceptions
 
-from ansible_collections.quorate.swarm.plugins.module_utils.archive import pruning, verification, writing
+from ansible_collections.quorate.swarm.plugins.module_utils.archive import verification, writing
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.retention import Pruning
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
@@ -40,7 +40,12 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
 from ansible_collections.quorate.swarm.plugins.module_utils.host import daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon import Daemon
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import backup as module
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import guards, own_workloads, state_copy
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import (
+    guards,
+    own_workloads,
+    pruning,
+    state_copy,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups.resumption import Resumption
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import seal, wal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store

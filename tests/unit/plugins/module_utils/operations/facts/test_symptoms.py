@@ -11,7 +11,8 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts, overlay_tcp
+from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network import overlay_tcp
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts import symptoms
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import task_mounts
 

@@ -11,7 +11,7 @@ import time
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.client import Engine
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import AnonymousVolume
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import AnonymousVolume
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.anonymous_volumes import anonymous_volumes
 

@@ -9,8 +9,8 @@ import socket
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
-from ansible_collections.quorate.swarm.plugins.module_utils.host.own_addresses import OwnAddresses
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.own_addresses import OwnAddresses
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import forwarding
 
 PRIVATE, PUBLIC = HostAddress("10.0.0.3", 24, "eth0", "leased"), HostAddress("93.184.216.9", 24, "eth1", "permanent")

@@ -12,9 +12,13 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data import login_files, trees
-from ansible_collections.quorate.swarm.plugins.module_utils.data.move_staging import MoveStaging, SourceStaging
+from ansible_collections.quorate.swarm.plugins.module_utils.data.files import trees
+from ansible_collections.quorate.swarm.plugins.module_utils.data.staged import login_files
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving import passes
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.moving.move_staging import (
+    MoveStaging,
+    SourceStaging,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.transfer import rsync, session
 from ansible_collections.quorate.swarm.plugins.modules import swarm_data_move
 from ansible_collections.quorate.swarm.tests.unit.data_node import DataNode, Killed, bind, files, volume, write

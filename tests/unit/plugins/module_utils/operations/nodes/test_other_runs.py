@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.lock import hold_data_lock
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lock import hold_data_lock
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.modules import swarm_backup, swarm_engine, swarm_maintenance
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import FakeSwarm, api_node, api_service, managers

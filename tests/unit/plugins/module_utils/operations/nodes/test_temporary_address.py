@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.addresses import HostAddress
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.fence import Peer
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes import temporary_address
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.nodes.temporary_address import (

@@ -14,7 +14,7 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.activity import Activity
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.activity import Activity
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import bring_back as operation
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.placer import PAUSED
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import Lookup, PastTask

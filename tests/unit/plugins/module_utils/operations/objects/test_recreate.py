@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.running_tasks import has_all_tasks
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.running_tasks import has_all_tasks
 
 
 @pytest.mark.parametrize(

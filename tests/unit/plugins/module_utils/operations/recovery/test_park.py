@@ -11,12 +11,12 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.host_storage import (
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import (
     DataCopy,
     HostStorage,
     TaskContainer,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.storage import Policy
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery.park import ParkingPlan
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import edits
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append

@@ -27,7 +27,7 @@ from cryptography import x509
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import DaemonFailed, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.host import disk
-from ansible_collections.quorate.swarm.plugins.module_utils.host.addresses import HostAddress
+from ansible_collections.quorate.swarm.plugins.module_utils.host.network.addresses import HostAddress
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import force_new_cluster
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.repair import (

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.engine.placement import constraints_of
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.placement import constraints_of
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides import restoring_label as label
 from ansible_collections.quorate.swarm.tests.unit import workloads

@@ -1,0 +1,120 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The volumes and task containers that one host really has. After a restore, the swarm's own view is out of date."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import posixpath
+import typing as t
+
+from ...encoding import Json
+from ...errors import Refused
+from .storage import LocalData, is_named
+
+#: The option by which a module learns what other hosts have.
+HOST_STORAGE: dict[str, t.Any] = {"host_storage": {"type": "list", "elements": "dict", "default": []}}
+
+
+@dataclasses.dataclass(frozen=True)
+class TaskContainer:
+    """The container of a replicated task that has been started on a host."""
+
+    service: str  #: ID
+    slot: int
+    task: str  #: ID
+    node: str  #: the node ID that the host had then
+    created: int  #: seconds since 1970
+    running: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class DataCopy:
+    """A volume or the source of a bind mount on one host. Times are in seconds since 1970, and 0 if they are unknown."""
+
+    kind: str
+    source: str
+    is_empty: bool = False
+    created: int = 0  #: only of a volume in the data root
+    filled: int = 0  #: it has had content at least since then
+    written: int = 0  #: the last change of its top level
+    lineage: str = ""  #: see data/volumes/lineage.py, also for the next three
+    replaced: t.Sequence[str] = ()
+    chosen: int = 0
+    chosen_for: t.Sequence[str] = ()
+    claimed_by: t.Sequence[str] = ()  #: the tasks, as SERVICE.SLOT, for which a recovery point counts this copy
+
+    @property
+    def since(self) -> int:
+        """The earliest time at which the copy is known to have existed."""
+        return self.created or self.filled
+
+
+@dataclasses.dataclass(frozen=True)
+class HostStorage:
+    """What swarm_storage_info returns."""
+
+    hostname: str
+    node_id: str = ""  #: empty while the engine is down, locked or in no swarm
+    volumes: t.Sequence[str] = ()
+    paths: t.Sequence[str] = ()  #: the requested paths that have data
+    shared: t.Sequence[str] = ()  #: volumes and directories on shared storage
+    tasks: t.Sequence[TaskContainer] = ()
+    containers: t.Sequence[str] = ()  #: names of the running standalone containers
+    #: Its local volumes, and the paths that were requested, are bound by a task's container or have a lineage.
+    copies: t.Sequence[DataCopy] = ()
+    guarded: t.Sequence[str] = ()  #: the volumes that cannot be mounted until a restore brings their data
+    undecided: t.Sequence[str] = ()  #: the volumes and paths on which a restore has found other content than their copy
+
+    @classmethod
+    def from_facts(cls, facts: Json) -> HostStorage:
+        try:
+            tasks = [TaskContainer(**task) for task in facts["tasks"]]
+            copies = [DataCopy(**copy) for copy in facts.get("copies") or ()]
+            return cls(**{**facts, "tasks": tasks, "copies": copies})
+        except (KeyError, TypeError) as error:
+            remedy = "Pass the value 'storage' that swarm_storage_info returns for each host"
+            raise Refused("read host_storage", f"an entry has the wrong form ({error})", remedy) from error
+
+    def containers_of(self, service_id: str, slot: int) -> list[TaskContainer]:
+        return [container for container in self.tasks if (container.service, container.slot) == (service_id, slot)]
+
+    def has(self, data: t.Iterable[LocalData]) -> bool:
+        """Whether this host has all of this data. Beside other data, a directory on its shared storage may be empty."""
+        parts = list(data)
+        lacking = [part for part in parts if not self.holds(part)]
+        return not lacking or (lacking != parts and all(map(self.is_shared, lacking)))
+
+    @property
+    def former_ids(self) -> set[str]:
+        """The node IDs under which this host has run tasks."""
+        return {container.node for container in self.tasks}
+
+    @functools.cached_property
+    def stored(self) -> dict[LocalData, DataCopy]:
+        """The volumes of this host, and the paths that were inspected."""
+        listed = [DataCopy("volume", name) for name in self.volumes]
+        found = {LocalData(copy.kind, posixpath.normpath(copy.source)): copy for copy in (*listed, *self.copies)}
+        for path in self.paths:
+            data = LocalData("bind mount", posixpath.normpath(path))
+            if data not in found or found[data].is_empty:  # a plan has added what it will restore
+                found[data] = DataCopy(data.kind, data.source)
+        return found
+
+    def copy_of(self, data: LocalData) -> DataCopy | None:
+        return self.stored.get(LocalData(data.kind, posixpath.normpath(data.source)))
+
+    def holds(self, data: LocalData) -> bool | None:
+        """Whether this host has a volume, or content at a path. None for a path that was not inspected, or a template."""
+        copy = self.copy_of(data)
+        if copy is not None:
+            return data.kind == "volume" or not copy.is_empty
+        return False if data.kind == "volume" and "{{" not in data.source else None
+
+    def is_undecided(self, data: LocalData) -> bool:
+        return posixpath.normpath(data.source) in self.undecided
+
+    def is_shared(self, data: LocalData) -> bool:
+        return is_named(data.source, self.shared)

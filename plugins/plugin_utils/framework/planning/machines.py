@@ -1,0 +1,23 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe a host for module_utils/workloads/node_map.py, which decides which nodes it replaces."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils.workloads.node_map import Machine
+from .host_info import HostInfo
+
+
+def machine_of(info: HostInfo, *, host: str = "", former_ids: t.Iterable[str] = ()) -> Machine:
+    """Describe the inventory host `host`. A stopped engine reports no host name, so the host's aliases stand for it."""
+    return Machine(
+        node_id=info.node_id,
+        hostname=info.hostname,
+        host=host,
+        addresses=frozenset({*info.aliases, *info.own_addresses, info.address} - {""}),
+        former_ids=frozenset(former_ids),
+        aliases=frozenset() if info.hostname else info.aliases,
+    )

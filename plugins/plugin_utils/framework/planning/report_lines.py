@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Report lines that several operations share."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils.engine.quorum import QuorumHealth
+from .host_info import HostInfo, HostInfos
+from .lines import failed, prefixed
+from .outcome import Outcome
+from .plan import Plan
+from .swarms import Swarm, strays
+
+_RECOVER = (
+    "Bring the other managers back. If too few are left, print the plan of a recovery: "
+    "ansible-playbook quorate.swarm.recover_quorum"
+)
+
+
+def quorum_summary(quorum: QuorumHealth) -> str:
+    """Say how many managers are reachable and how many more may fail."""
+    return f"{quorum.reachable} of {quorum.managers} managers reachable, {quorum.can_lose} may fail"
+
+
+def quorum_line(info: HostInfo) -> str:
+    """Describe the quorum that a host sees, with any problems and their remedies."""
+    if info.quorum is None:
+        return f"the state of the quorum is unknown: {info.why}"
+    reasons = (f"{reason.message}: {reason.remedy}" for reason in info.quorum.reasons)
+    return ". ".join([quorum_summary(info.quorum), *reasons])
+
+
+def report_swarms[T](
+    infos: HostInfos, swarms: t.Sequence[Swarm], outcomes: t.Mapping[str, Outcome[T]], describe: t.Callable[[T], str]
+) -> Plan:
+    """Report one line per swarm. Failed swarms, and hosts with a problem that are in no swarm, become failures.
+
+    Args:
+        outcomes: The results of the hosts that acted for the swarms.
+        describe: Formats a successful result.
+    """
+    report = Plan()
+    for swarm in swarms:
+        location = f"on {swarm.host}" if swarm.host else f"({', '.join(swarm.infos)})"
+        subject = f"swarm {swarm.cluster_id} {location}"
+        outcome = outcomes.get(swarm.host or "")
+        if not swarm.problem and outcome and outcome.value is not None:
+            report.lines.append(prefixed(f"{subject}: ", describe(outcome.value)))
+            continue
+        problem = swarm.problem or (outcome.cause if outcome else "") or "the host did not answer"
+        if not swarm.host and any(info.state == "quorum_lost" for info in swarm.infos.values()):
+            problem += f". {_RECOVER}"
+        elif not swarm.host and any(info.state == "locked" for info in swarm.infos.values()):
+            problem += ". First unlock the managers: ansible-playbook quorate.swarm.unlock"
+        failure = prefixed(f"{subject}: ", failed(problem))
+        report.lines.append(failure)
+        report.failures.append(failure)
+    report.failures += [f"host {host}: FAILED: {problem}" for host, problem in strays(infos, swarms).items() if problem]
+    if not swarms and not report.failures:
+        report.failures.append("no swarm was found: no host of this play is a manager")
+    return report

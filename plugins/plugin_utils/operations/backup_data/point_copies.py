@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Report what a backup has copied to swarm_data_copies. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils.listing import abridged, counted
+from ...framework.planning.lines import detail, prefixed
+from ...framework.planning.outcome import Outcome
+from ...framework.planning.plan import Plan
+from ...stores.archives.restore_needs import password_line
+from ...stores.points.access.repositories import COPIES
+from ...stores.points.results import CopiedPoints, CopyOutcome, RepositorySummary
+from .reminders import Reminder, is_sheet_line
+
+_IDS_SHOWN = 8
+
+
+@dataclasses.dataclass(frozen=True)
+class CopyStats:
+    cluster_id: str
+    name: str
+    good: bool
+    copied: list[str]  #: IDs of points
+
+
+def report_copies(cluster_id: str, outcome: Outcome[CopiedPoints], summary: Plan, *, check: bool) -> list[CopyStats]:
+    """Add the lines and the failures of one swarm's copies to a report."""
+    copies = outcome.value.copies if outcome.value else []
+    if outcome.cause:
+        copies = [CopyOutcome(RepositorySummary(COPIES), problems=[f"{outcome.cause}."])]
+    for copy in copies:
+        label = copy.place.label
+        for line in _lines(copy, check=check):
+            # Retention usually does the same in every repository.
+            is_repeated = line in summary.lines and line.startswith(("Removed", "Kept"))
+            labelled = prefixed(f"copy {label}: ", line)
+            is_in_verdict = not copy.removed and line.startswith(("Copied and checked", "Nothing was missing"))
+            summary.lines.append(detail(labelled) if is_repeated or is_in_verdict else labelled)
+        if not check:
+            summary.verdict.append(
+                f"  The secondary repository {label} is {'NOT ' if copy.problems else ''}up to date."
+            )
+        if copy.problems:
+            summary.failures.append(f"swarm {cluster_id}: the copy {label} FAILED. {' '.join(copy.problems)}")
+    return [CopyStats(cluster_id, copy.place.label, not copy.problems, copy.copied) for copy in copies]
+
+
+def _lines(copy: CopyOutcome, *, check: bool) -> t.Iterator[str]:
+    if copy.is_created:
+        yield (
+            "Would be created" if check else "Created a new repository. If you expected earlier points, check its place"
+        )
+    if copy.copied:
+        removal = f", and removed {counted(len(copy.removed), 'older point')}" if copy.removed else ""
+        yield f"Copied and checked {abridged(copy.copied, _IDS_SHOWN)}{removal}"
+    elif not copy.problems:
+        yield "Would get the new recovery point" if check else "Nothing was missing"
+    if copy.removed:
+        yield f"Removed older recovery points: {', '.join(copy.removed)}"
+    yield from (line for line in copy.lines if not is_sheet_line(line))
+
+
+def copy_reminders(outcome: Outcome[CopiedPoints], *, is_routine: bool) -> t.Iterator[Reminder]:
+    """A secondary repository that lacked only the new point was part of the previous backup, which printed these."""
+    for copy in outcome.value.copies if outcome.value else ():
+        is_known = is_routine and not copy.is_created and len(copy.copied) == 1
+        for line in filter(is_sheet_line, copy.lines):
+            yield Reminder(f"copy {copy.place.label}: {line}", is_known)
+        if not copy.problems:
+            yield Reminder(password_line(copy.place), is_known)

@@ -1,0 +1,68 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the Docker engines: whether they can start, and their versions."""
+
+from __future__ import annotations
+
+import collections
+import shlex
+
+from .....module_utils.engine.releases import defects_of
+from ....framework.runtime.ad_hoc import ad_hoc_command, module_command
+from ....swarm.applications.observation import Observation
+from ....swarm.health.finding import Finding, Findings
+from ..context import Context
+
+
+def check_startable(context: Context) -> Findings:
+    for host in sorted(context.swarm.infos):
+        yield from context.troubles.findings(host)
+
+
+def check_stopped_containers(context: Context) -> Findings:
+    for host, info in sorted(context.swarm.infos.items()):
+        if info.facts.stopped_containers:
+            what = f"an operation has left standalone containers stopped: {', '.join(info.facts.stopped_containers)}"
+            remedy = f"Once the node is unlocked and active, run: {module_command(host, 'swarm_engine', 'state=ready')}"
+            yield Finding("containers_left_stopped", "warning", what, host, remedy=remedy)
+
+
+def check_unattached_containers(context: Context) -> Findings:
+    for host, info in sorted(context.swarm.infos.items()):
+        errors = info.facts.unattached_containers or {}
+        names = sorted(set(errors).difference(info.facts.stopped_containers or ()))
+        if names:
+            quoted = "; ".join(f'{name}: "{errors[name]}"' for name in names)
+            what = (
+                f"standalone containers on overlay networks have not started, and Docker does not try again ({quoted})"
+            )
+            start = ad_hoc_command(host, shlex.join(["docker", "start", *names]))
+            remedy = f"Once the node is ready and active, run: {start}"
+            yield Finding("container_not_attached", "warning", what, host, remedy=remedy)
+
+
+def check_enabled(seen: Observation) -> Findings:
+    for host, info in sorted(seen.swarm.infos.items()):
+        if info.facts.symptoms and info.facts.symptoms.engine_disabled:
+            unit = f"{seen.play.for_host(host).shared.swarm_engine_service or 'docker'}.service"
+            what = f"{unit} is disabled, so the node stays down after a reboot"
+            remedy = "Enable it: " + ad_hoc_command(host, f"systemctl enable {unit}")
+            yield Finding("engine_disabled", "warning", what, host, remedy=remedy)
+
+
+def check_versions(context: Context) -> Findings:
+    versions = collections.defaultdict(list)
+    for node in context.nodes:
+        if node.state == "ready" and node.engine_version:
+            versions[node.engine_version].append(node.hostname or node.id)
+    if len(versions) > 1:
+        what = "; ".join(f"engine {version} on {', '.join(names)}" for version, names in sorted(versions.items()))
+        remedy = "Upgrade all nodes to one version: ansible-playbook quorate.swarm.maintain -e maintain_engine_version=newest"
+        yield Finding("engines_mixed", "warning", what, remedy=remedy)
+
+
+def check_known_defects(context: Context) -> Findings:
+    for defect in defects_of(context.profile):
+        what = f"engine {', '.join(context.profile.engines_with(defect))}: {defect.consequence}"
+        yield Finding(defect.id, defect.severity, what, remedy=f"{defect.remedy} ({defect.source})")

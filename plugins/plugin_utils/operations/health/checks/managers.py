@@ -1,0 +1,168 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of individual managers: reachability, locks and addresses."""
+
+from __future__ import annotations
+
+from .....module_utils.engine import quorum
+from .....module_utils.engine.model import Node
+from .....module_utils.listing import counted
+from .....module_utils.workloads.node_map import Machine, Match
+from ....framework.planning import other_swarm
+from ....framework.planning.machines import machine_of
+from ....swarm.health.finding import Finding, Findings, from_reasons
+from ....swarm.nodes.manager_addresses import addresses_of
+from ....swarm.repair.advice import move_command
+from ..commands import UNLOCK, rejoin_command, removal_advice
+from ..context import Context
+from ..engine_trouble import CANNOT_START, described_state
+from ..votes import stale_members
+
+_RESTART = "ansible-playbook quorate.swarm.health -e health_remedy=restart"
+
+
+def check_stale(context: Context) -> Findings:
+    voters = stale_members(context)
+    for node in context.nodes:
+        if node.id not in voters:
+            continue
+        voter = voters[node.id]
+        what = (
+            f"this entry is stale: {voter.name} has its raft address {node.seat} now. It cannot vote, even if Docker "
+            "lists it as reachable, but it counts as a member of the quorum"
+        )
+        host = former_host(context, node)
+        if host and host == context.hosts.get(voter.id):
+            remedy = f"Remove it, and pass its labels and availability on to the new node: {rejoin_command(host)}"
+        else:
+            remedy = removal_advice(context, node, "Remove it")
+        yield Finding("stale_manager", "error", what, node.name, remedy=remedy)
+
+
+def former_host(context: Context, node: Node) -> str:
+    """The host that has the name and address of a node, but is now another node of this swarm or in no swarm."""
+    for host, info in sorted(context.troubles.infos.items()):
+        has_rejoined = host in context.swarm.infos and info.state in ("manager", "worker")
+        has_left = info.state == "inactive" and not info.facts.unused_states and host not in context.troubles.diagnoses
+        if (has_rejoined or has_left) and machine_of(info).match(Machine.of(node)) is Match.ADDRESS:
+            return host
+    return ""
+
+
+def _host_in_other_swarm(context: Context, node: Node) -> str:
+    """Find the host that has the name and address of a node, but is now a node of another swarm."""
+    for host, info in sorted(context.troubles.infos.items()):
+        is_elsewhere = info.state in ("manager", "worker") and info.cluster_id not in ("", context.swarm.cluster_id)
+        if is_elsewhere and machine_of(info).match(Machine.of(node)) is Match.ADDRESS:
+            return host
+    return ""
+
+
+def check_reachable(context: Context) -> Findings:
+    stale = stale_members(context)
+    for node in quorum.managers_of(context.nodes):
+        info = context.info_of(node)
+        if node.is_reachable or node.id in stale or (info and info.state == "locked"):  # see check_locked
+            continue
+        state = described_state(info) if info else "it is not a host of this play"
+        remedy = context.fix_first(node) or _unreachable_remedy(context, node)
+        if info is None and (host := former_host(context, node)):
+            state = f"its host {host} left the swarm without a demotion, or was reinstalled"
+            remedy = f"Replace the entry, and make {host} a manager again: {rejoin_command(host)}"
+        elif info is None and (host := _host_in_other_swarm(context, node)):
+            elsewhere = context.troubles.infos[host]
+            state = f"its host {other_swarm.describe(host, elsewhere)}"
+            remedy = f"{other_swarm.way_out(host, elsewhere)}. Then make it a manager again: {rejoin_command(host)}"
+        what = f"the swarm cannot reach this manager ({state})"
+        yield Finding("manager_unreachable", "error", what, context.name_of(node), remedy=remedy)
+
+
+def _unreachable_remedy(context: Context, node: Node) -> str:
+    info = context.info_of(node)
+    first = {
+        None: "Start its host",
+        "unreachable": "Check that the host is running and can reach the other managers",
+        "failed": "Find out why the host does not answer; a frozen host needs a reboot",
+        "daemon_down": f"Start its engine: {_RESTART}",
+    }.get(info.state if info else None, "Check that it can reach the other managers on TCP port 2377")
+    if info is None or info.is_silent:  # only the host itself can leave and join
+        return f"{first}. {removal_advice(context, node)}"
+    return f"{first}. If it is broken for good, let it join again: {rejoin_command(context.hosts[node.id])}"
+
+
+def check_locked(context: Context) -> Findings:
+    for host, info in sorted(context.swarm.infos.items()):
+        if info.state == "locked":
+            remedy = _locked_remedy(context, host)
+            yield Finding("manager_locked", "error", "the manager is locked (autolock)", host, remedy=remedy)
+
+
+def _locked_remedy(context: Context, host: str) -> str:
+    """The remedy for a locked manager.
+
+    Running managers have the key in memory, but Docker gives it out only while they have a quorum.
+    """
+    if context.troubles.has_damaged_store(host):
+        return f"Fix {CANNOT_START} first: an unlock will not help"
+    remedy = f"With the key in swarm_unlock_keys or in the escrow, run: {UNLOCK}"
+    if context.key and context.key.current_entry:
+        return remedy
+    if context.swarm.host:
+        return (
+            f"If you do not have the key, get it now with 'docker swarm unlock-key' on {context.swarm.host}, and restart "
+            f"no other manager before you have stored it. {remedy}"
+        )
+    running = [name for name, info in sorted(context.swarm.infos.items()) if info.state == "quorum_lost"]
+    return f"Do not restart {', '.join(running)}, which would be locked too. {remedy}" if running else remedy
+
+
+def check_all_queried(context: Context) -> Findings:
+    reachable = [node for node in quorum.managers_of(context.nodes) if node.is_reachable]
+    for host, info in sorted(context.swarm.infos.items()):
+        if info.is_silent and any(context.hosts.get(node.id) == host for node in reachable):
+            what = f"{info.why}, although the swarm lists it as reachable"
+            remedy = "Repair Ansible's connection to the host, so that its disk can be checked"
+            yield Finding("manager_not_asked", "warning", what, host, remedy=remedy)
+    missing = [node.name for node in reachable if node.id not in context.hosts]
+    if missing:
+        what = f"this play has no host for {counted(len(missing), 'reachable manager')}"
+        play = context.play
+        is_limited = not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(play.hosts)
+        action = "Include them in the run, for example in --limit" if is_limited else "Add them to the inventory"
+        remedy = f"{action}: a partitioned manager reports a healthy swarm for some seconds"
+        yield Finding("manager_not_in_play", "info", what, ", ".join(missing), remedy=remedy)
+
+
+def check_stays_down(context: Context) -> Findings:
+    """Report reachable managers whose node is listed as down.
+
+    A manager can vote while its node remains down (module_utils/operations/hosts/restart.py).
+    """
+    for node in context.nodes:
+        if node.is_reachable and node.state == "down":
+            what = "this manager is reachable, but the swarm lists its node as down and gives it no tasks"
+            remedy = context.fix_first(node) or f"Restart its engine: {_RESTART}"
+            yield Finding("manager_stays_down", "error", what, context.name_of(node), remedy=remedy)
+
+
+def check_addresses(context: Context) -> Findings:
+    for node in quorum.managers_of(context.nodes):
+        info = context.info_of(node)
+        if info is None or info.facts.addresses is None:
+            continue
+        host = context.hosts[node.id]
+        expected = context.play.address_of(host)
+        for reason in quorum.address_reasons(node, host_addresses=addresses_of(info, expected), expected=expected):
+            if reason.code == "address_dynamic":
+                yield from from_reasons([reason], "warning", host)
+            else:
+                yield Finding(
+                    reason.code, "error", reason.message, host, remedy=f"{reason.remedy}: {move_command(host)}"
+                )
+
+
+def renumbered_hosts(context: Context) -> set[str]:
+    """The managers whose host lacks their raft address, unless the site has accepted that."""
+    found = [finding for finding in check_addresses(context) if finding.id == "address_not_on_host"]
+    return {finding.object for finding in found if not context.accepted.covers(finding.id, finding.object)}

@@ -1,0 +1,167 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Report the temporary changes that a running or interrupted operation has made to services."""
+
+from __future__ import annotations
+
+import collections
+import shlex
+import typing as t
+
+from .....module_utils.encoding import Json
+from .....module_utils.engine.model import replicas_of
+from .....module_utils.engine.services.placement import constraints_of
+from .....module_utils.workloads.move_record import FINISH_MOVE, is_being_moved
+from .....module_utils.workloads.overrides.draining_label import DRAINING, drained_nodes, without_draining
+from .....module_utils.workloads.overrides.hold_label import HOLD, Hold
+from .....module_utils.workloads.overrides.parking_label import PARKED
+from .....module_utils.workloads.overrides.placing_label import PLACING
+from .....module_utils.workloads.overrides.record_label import UNREADABLE, unreadable_remedy
+from .....module_utils.workloads.overrides.registry import overrides_of, unreadable_labels
+from .....module_utils.workloads.overrides.restoring_label import RESTORING, restored_point
+from .....module_utils.workloads.overrides.scaled_label import SCALED, scaled_back
+from .....module_utils.workloads.overrides.spec_edits import exclusions
+from .....module_utils.workloads.overrides.unstarted_label import UNSTARTED
+from .....module_utils.yaml_text import as_options
+from ....framework.runtime.ad_hoc import module_command
+from ....stores.points.backup.service_commands import send_back_command
+from ....stores.points.choice.kept_choice import IMAGE_ONLY, recorded_choice
+from ....stores.points.restore.undoing import CANCEL, options_to_finish
+from ....swarm.applications.data_advice import BRING_NODES_BACK
+from ....swarm.health.finding import Finding, Findings
+from ..context import Context
+
+_CHANGE_LEFT = ("temporary_change_left", "warning")
+#: The labels whose findings have another ID and severity. Users accept findings and alert on them by ID.
+_OWN_IDS = {
+    HOLD: ("hold_left", "warning"),
+    PARKED: ("service_parked", "warning"),
+    RESTORING: ("data_restore_unfinished", "error"),
+}
+#: The remedy for a label is wrong while the service has one of these too, so only that one is reported.
+_WAITS_FOR = {
+    PLACING: {RESTORING},
+    DRAINING: {PARKED, PLACING},
+    SCALED: {PARKED, PLACING},
+    UNSTARTED: {PARKED, PLACING, RESTORING},
+}
+
+
+def check_temporary_changes(context: Context) -> Findings:
+    for service in context.workloads.services:
+        yield from _changes_of(service["Spec"])
+    yield from _holds(context)
+    yield from _guarded_volumes(context)
+
+
+def _guarded_volumes(context: Context) -> Findings:
+    for host, storage in sorted(context.storage.items()):
+        if storage.guarded:
+            what = f"these volumes cannot be mounted until a restore brings their data: {', '.join(storage.guarded)}"
+            data = ",".join(f"volume/{name}" for name in storage.guarded)
+            remedy = (
+                "Unless the restore is still running, run it again, or run: ansible-playbook quorate.swarm.restore_data "
+                f"{as_options({'restore_data': data})}. To give up that data: {CANCEL}"
+            )
+            yield Finding(*_OWN_IDS[RESTORING], what, host, remedy=remedy)
+
+
+def _changes_of(spec: Json) -> Findings:
+    labels = overrides_of(spec)
+    unreadable = unreadable_labels(spec)
+    for label in labels:
+        if label in unreadable:
+            what = f"the label {label} is unreadable: {UNREADABLE}"
+            remedy = unreadable_remedy(spec, label)
+        elif label == RESTORING and is_being_moved(spec):
+            continue  # moves.py reports it
+        elif label == HOLD or _WAITS_FOR.get(label, set()).intersection(labels):
+            continue
+        else:
+            what, remedy = _ADVICE[label](spec)
+        finding_id, severity = _OWN_IDS.get(label, _CHANGE_LEFT)
+        yield Finding(finding_id, severity, what, spec["Name"], remedy=remedy)
+
+
+def _holds(context: Context) -> Findings:
+    """One finding for each node, because its holds are released together."""
+    specs = [service["Spec"] for service in context.workloads.services]
+    labelled = [(f"service {spec['Name']}", spec.get("Labels")) for spec in specs]
+    labelled += [("the node itself", node.labels) for node in context.nodes]
+    by_node: dict[str, dict[str, Hold]] = collections.defaultdict(dict)
+    for name, labels in labelled:
+        hold = Hold.of(labels)
+        if hold is not None:
+            by_node[hold.node][name] = hold
+    for node_id, holds in sorted(by_node.items()):
+        since = min(hold.since for hold in holds.values())
+        what = f"an operation has held tasks on this node since {since} ({', '.join(sorted(holds))})"
+        release = module_command(context.swarm.host or "MANAGER", "swarm_hold", f"node={node_id} state=absent")
+        remedy = f"If that operation was interrupted, run it again, or bring the node back and run: {release}"
+        if any(hold.move for hold in holds.values()):
+            remedy = f"A move of data needs the hold. Unless it is still running: {FINISH_MOVE}"
+        yield Finding(*_OWN_IDS[HOLD], what, context.workloads.hostname(node_id), remedy=remedy)
+
+
+def _parked(spec: Json) -> tuple[str, str]:
+    what = "the service is parked after a restore or recovery, which can keep its tasks from starting"
+    return what, f"Release it: {BRING_NODES_BACK}"
+
+
+def _describe_placement(spec: Json) -> tuple[str, str]:
+    what = "a run has begun to place its tasks, so the service is confined to some nodes and may lack replicas"
+    return what, f"If that run was interrupted, run it again, or run: {send_back_command(spec['Name'])}"
+
+
+def _describe_restore(spec: Json) -> tuple[str, str]:
+    what = "restore_data has stopped the service and has not finished, so its data may be half restored"
+    kind = "image" if recorded_choice(spec) == IMAGE_ONLY else "service"
+    in_place = options_to_finish(spec)
+    options = in_place or as_options({"restore_data": f"{kind}/{spec['Name']}"})
+    options += f" {as_options({'swarm_recovery_point': restored_point(spec)})}"
+    cancel = "Or, unless overwriting has begun, cancel it" if in_place else "Or cancel it"
+    return what, (
+        f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}. "
+        f"{cancel}: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
+    )
+
+
+def _describe_drain(spec: Json) -> tuple[str, str]:
+    added = exclusions(drained_nodes(spec))
+    options = []
+    for constraint in added:
+        if constraint not in constraints_of(without_draining(spec)):  # the option would remove the user's copy too
+            options += ["--constraint-rm", constraint]
+    what = f"a drain has constrained the service temporarily ({', '.join(added)})"
+    return what, _undo_remedy(spec, DRAINING, options)
+
+
+def _describe_scaling(spec: Json) -> tuple[str, str]:
+    replicas = replicas_of(scaled_back(spec))
+    what = f"a rebalance has scaled the service up temporarily; it has {replicas_of(spec)} replicas, and should have {replicas}"
+    return what, _undo_remedy(spec, SCALED, ["--replicas", str(replicas)])
+
+
+def _undo_remedy(spec: Json, label: str, options: t.Sequence[str]) -> str:
+    command = shlex.join(["docker", "service", "update", *options, "--label-rm", label, spec["Name"]])
+    return f"If that run was interrupted, run: {command}"
+
+
+def _unstarted(spec: Json) -> tuple[str, str]:
+    command = (
+        f"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE {as_options({'replay_only': f'service/{spec["Name"]}'})} "
+        "-e replay_start=true"
+    )
+    return "replay has created the service, and has not started it", f"Once its data is in place, run: {command}"
+
+
+#: For each label but that of holds, what is wrong with a service that has it, and the remedy.
+_ADVICE: dict[str, t.Callable[[Json], tuple[str, str]]] = {
+    PARKED: _parked,
+    PLACING: _describe_placement,
+    RESTORING: _describe_restore,
+    DRAINING: _describe_drain,
+    SCALED: _describe_scaling,
+    UNSTARTED: _unstarted,
+}

@@ -1,0 +1,248 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""List what was created, changed and removed in each swarm."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import shlex
+import typing as t
+
+from ....module_utils.encoding import encode
+from ....module_utils.errors import Refused
+from ....module_utils.moment import moment
+from ....module_utils.parsing.object_names import suggestion
+from ....module_utils.results.archive_fetch import FetchedArchive
+from ....module_utils.results.history import FieldValue, HistoryEvent, HistoryResult
+from ....module_utils.yaml_text import as_options
+from ...framework.output.layout import table
+from ...framework.planning.host_info import HostInfo, HostInfos
+from ...framework.planning.lines import detail, with_brief
+from ...framework.planning.outcome import Outcome
+from ...framework.planning.plan import NO_ANSWER, Plan, Play
+from ...framework.planning.planner import EACH_SWARM, Planner
+from ...framework.planning.swarms import describe_states, strays, swarms_of
+from ...swarm.nodes.wording import counted_were
+from .options import HistoryOptions
+
+PLANNER = Planner(subject=EACH_SWARM)
+_ATTEMPTED = "read the history"
+_ANY_SWARM = "any"
+_ACTIONS = {"create": "created", "update": "changed", "remove": "REMOVED"}
+_RECREATABLE = ("configs", "networks", "secrets", "services")
+_MAX_VALUE_LENGTH = 60
+#: The time of a removal is shown as a range only if it is uncertain by more than this many seconds.
+_TIME_TOLERANCE = 60
+
+
+@dataclasses.dataclass(kw_only=True)
+class HistoryPlan(Plan):
+    #: For each host that reads a log, the swarm whose unlock keys it needs.
+    steps: dict[str, str] = dataclasses.field(default_factory=dict)
+    swarms: dict[str, list[str]]  #: for each of these hosts, the swarms that `latest` may refer to
+    unread: list[str]  #: an error for each swarm whose log no host can read
+
+
+@dataclasses.dataclass(kw_only=True)
+class HistoryReport(Plan):
+    files: dict[str, str] = dataclasses.field(default_factory=dict)  #: the JSON lines of each history_file
+
+
+@PLANNER.phase(required=["__history_info"])
+def plan(play: Play) -> HistoryPlan:
+    """Choose one manager per swarm, or one host for each archive."""
+    swarms = swarms_of(play.infos)
+    by_source: dict[tuple[str, str | None], dict[str, HostInfo]] = {}
+    for infos in [
+        *(swarm.infos for swarm in swarms),
+        *({host: play.infos[host]} for host in strays(play.infos, swarms)),
+    ]:
+        site = play.adopt_settings(infos, must_agree=False).shared
+        by_source.setdefault((site.swarm_archive, site.swarm_archive and site.swarm_archive_on), {}).update(infos)
+    decided = HistoryPlan(swarms={}, unread=[])
+    for (archive, archive_host), infos in by_source.items():
+        responding = [host for host in play.hosts if host in infos and not infos[host].is_silent]
+        part = (
+            _choose_archive_reader(infos, archive_host, responding)
+            if archive
+            else _choose_log_readers(infos, responding)
+        )
+        decided.steps.update(part.steps)
+        decided.swarms.update(part.swarms)
+        decided.unread += part.unread
+    if not decided.steps:
+        cause = f"no manager can read its log ({describe_states(play.infos)})"
+        raise Refused(_ATTEMPTED, cause, "To read a backup instead, add -e swarm_archive=ARCHIVE")
+    return decided
+
+
+def _choose_archive_reader(infos: HostInfos, archive_host: str | None, responding: list[str]) -> HistoryPlan:
+    if not responding:
+        raise Refused(_ATTEMPTED, f"no host can read the archive ({describe_states(infos)})")
+    reader = archive_host if archive_host in responding else responding[0]
+    cluster_ids = [swarm.cluster_id for swarm in swarms_of(infos)]
+    return HistoryPlan(steps={reader: _ANY_SWARM}, swarms={reader: cluster_ids}, unread=[])
+
+
+def _choose_log_readers(infos: HostInfos, responding: list[str]) -> HistoryPlan:
+    decided = HistoryPlan(swarms={}, unread=[])
+    for swarm in swarms_of(infos):
+        with_log = (host for host in responding if host in swarm.infos and infos[host].state_directory.raft)
+        reader = swarm.host or next(with_log, None)
+        if reader:
+            decided.steps[reader] = swarm.cluster_id
+            decided.swarms[reader] = [swarm.cluster_id]
+        else:
+            decided.unread.append(
+                f"swarm {swarm.cluster_id}: no host can read its log ({describe_states(swarm.infos)})"
+            )
+    return decided
+
+
+@PLANNER.phase(
+    required=["__history_info", "__history_plan", "__history_log"],
+    optional=["__history_other_taken", "__swarm_archive_taken"],
+)
+def report(play: Play) -> HistoryReport:
+    """Print a table for each log."""
+    decided = play.required("plan", HistoryPlan)
+    result = HistoryReport()
+    members = {host: swarm.infos for swarm in swarms_of(play.infos) for host in swarm.infos}
+    for host, cluster_id in decided.steps.items():
+        own = play.for_hosts(members.get(host, [host]), actor=host)
+        log = play.outcomes("log", HistoryResult).get(host, Outcome(HistoryResult, NO_ANSWER))
+        fetched = play.outcome("archive_taken", FetchedArchive, host)
+        source = _archive_name(own.shared.swarm_archive, fetched) if cluster_id == _ANY_SWARM else f"swarm {cluster_id}"
+        if fetched.failed:
+            result.failures.append(f"{source} on {host}: FAILED: the archive could not be fetched, see above")
+        elif log.value is None:
+            result.failures.append(f"{source} on {host}: FAILED: {log.cause}")
+        else:
+            result.lines += _section(own, host, source, log.value)
+            kind = "difference" if own.options_for(HistoryOptions).compared_with else "change"
+            result.verdict.append(f"{counted_were(len(log.value.events), kind)} listed for {source}.")
+            records = ({"source": source, **encode(event)} for event in log.value.events)
+            if file := own.options_for(HistoryOptions).file:
+                result.files[file] = result.files.get(file, "") + "".join(
+                    f"{json.dumps(record)}\n" for record in records
+                )
+    result.failures += decided.unread
+    return result
+
+
+def _section(play: Play, host: str, source: str, log: HistoryResult) -> list[str]:
+    """The heading, table and notes for one log."""
+    body = [*_table(log.events), *_unmatched(log)]
+    compared_with = play.options_for(HistoryOptions).compared_with
+    if not compared_with:
+        return [f"{source}, read on {host}:", *body, *_notes(log, _options_for_log(play, host))]
+    baseline = _archive_name(compared_with, play.outcome("other_taken", FetchedArchive, host))
+    if not log.events:
+        body.append("There is no difference.")
+    return [f"{source}, compared with {baseline}, read on {host}:", *body]
+
+
+def _options_for_log(play: Play, host: str) -> str:
+    """Return the options with which bring_back reads the same log as this host, after a space."""
+    site = play.shared
+    if site.swarm_archive:
+        given = {"swarm_archive": site.swarm_archive, "swarm_archive_on": site.swarm_archive_on}
+        return f" {as_options({name: value for name, value in given.items() if value})}"
+    swarms = swarms_of(play.infos)
+    hosts = next((swarm.infos for swarm in swarms if host in swarm.infos), [host])
+    return f" --limit {shlex.quote(','.join(hosts))}" if len(swarms) > 1 else ""
+
+
+def _archive_name(given: str, fetched: Outcome[FetchedArchive]) -> str:
+    """The archive as the operator named it, with `latest` resolved."""
+    if given.strip().lower() == "latest" and fetched.value:
+        return f"{fetched.value.name} of swarm {fetched.value.cluster_id}"
+    return given
+
+
+def _table(events: t.Sequence[HistoryEvent]) -> list[str]:
+    """A line for each event, and one for each further changed field."""
+    if not events:
+        return []
+    rows: list[tuple[str, ...]] = [("time", "what", "kind", "name", "")]
+    for event in events:
+        first, *others = _details(event) or [""]
+        rows.append((event.time, _ACTIONS[event.action], event.kind[:-1], event.name, first))
+        rows += [("", "", "", "", change) for change in others]
+    if not any(event.time for event in events):  # a comparison has no times
+        rows = [row[1:] for row in rows]
+    return [_with_table_row(line, rows[0], row) for line, row in zip(table(rows), rows, strict=False)]
+
+
+def _with_table_row(line: str, headings: t.Sequence[str], row: t.Sequence[str]) -> str:
+    """The summary callback prints the headings itself."""
+    if row is headings:
+        return detail(line)
+    return with_brief(line, {heading.upper() or "CHANGE": cell for heading, cell in zip(headings, row, strict=False)})
+
+
+def brief(event: HistoryEvent) -> list[str]:
+    """An event as one table row: time, action, object and changed fields."""
+    return [event.time, _ACTIONS[event.action], f"{event.kind[:-1]} {event.name}", "; ".join(_details(event))]
+
+
+def _details(event: HistoryEvent) -> list[str]:
+    """The changed fields of an update, or the time range of a removal."""
+    if event.action == "remove":
+        if not event.time:
+            return []
+        if not event.until:
+            return ["or later"]
+        is_precise = moment(event.until) - moment(event.time) <= _TIME_TOLERANCE
+        return [] if is_precise else [f"or later, before {event.until}"]
+    if event.changes is None:
+        return ["possibly only its status: the previous spec is not in the log"]
+    return [f"{field}: {_format_change(*map(_format_value, pair))}" for field, pair in event.changes.items()]
+
+
+def _format_change(before: str, after: str) -> str:
+    if not before or not after:
+        return f"set to {after}" if after else f"no longer {before}"
+    return f"{before} -> {after}" if before != after else "changed"
+
+
+def _format_value(value: FieldValue) -> str:
+    if value is None:
+        return ""
+    text = " ".join(value) if isinstance(value, list) else str(value) or "(empty)"
+    return text if len(text) <= _MAX_VALUE_LENGTH else f"{text[: _MAX_VALUE_LENGTH - 3]}..."
+
+
+def _unmatched(log: HistoryResult) -> t.Iterator[str]:
+    for entry in log.unmatched:
+        yield f"history_objects: {entry.name} matches nothing in this log. {suggestion(entry.nearest)}".strip()
+
+
+def _notes(log: HistoryResult, source: str) -> t.Iterator[str]:
+    """What the table omits, and how to undo the last removal. `source` has the options that select this log."""
+    if not log.events:
+        yield "No matching changes."
+    if log.older:
+        yield f"{log.older} older changes are not shown. To list all, add -e history_newest=0"
+    yield (
+        f"The log covers {log.read_since} to {log.read_until} and does not record who made a change. "
+        "For earlier changes, add -e swarm_archive=ARCHIVE"
+    )
+    removals = [event for event in log.events if event.action == "remove" and event.kind in _RECREATABLE]
+    if removals:
+        options = as_options({"bring_back": _last_removed(removals)})
+        yield f"To undo the last removal: ansible-playbook quorate.swarm.bring_back {options}{source}"
+    if log.missing:
+        yield f"{log.missing} entries are missing from this log, because the manager was offline. Choose another manager with --limit."
+    if log.sealed:
+        yield f"{log.sealed} older entries cannot be decrypted, because autolock was switched or the swarm was restored since."
+
+
+def _last_removed(removals: t.Sequence[HistoryEvent]) -> str:
+    """The `KIND/NAME` of the last removed object, or of its stack if the previous removal belongs to it too."""
+    last = removals[-1]
+    if last.stack and len(removals) > 1 and removals[-2].stack == last.stack:
+        return f"stack/{last.stack}"
+    return f"{last.kind[:-1]}/{last.name}"

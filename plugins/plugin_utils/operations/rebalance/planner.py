@@ -1,0 +1,193 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Redistribute the tasks of unevenly spread services in each swarm."""
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+import typing as t
+
+from ....module_utils.engine.services.storage import AnonymousVolume
+from ....module_utils.errors import Refused
+from ....module_utils.listing import abridged, counted
+from ....module_utils.results.rebalance import RebalanceResult
+from ...framework.planning.blank_managers import report_blank_managers
+from ...framework.planning.lines import detail, warning
+from ...framework.planning.outcome import Outcome
+from ...framework.planning.plan import Plan, Play
+from ...framework.planning.planner import EACH_SWARM, Planner
+from ...framework.planning.report_lines import report_swarms
+from ...framework.planning.swarms import Swarm, swarms_of
+from ...framework.settings.module_options import with_variable_names
+from ...swarm.applications.phases import add_application_check
+from ...swarm.moving.request import MoveRequest
+from ...swarm.nodes.wording import counted_were
+from ...swarm.recovery.recreation import only_swarm
+from .options import RebalanceOptions
+
+PLANNER = Planner(subject=EACH_SWARM)
+add_application_check(PLANNER, required=["__rebalance_info"])
+#: Why a service was skipped, by its outcome. Global services and jobs cannot be uneven, and `crowded` gets a warning.
+_LEFT_BECAUSE = {
+    "uneven": "too few of its tasks would move",
+    "updating": "it is being updated",
+    "paused": "its last update has failed",
+    "unsettled": "not all of its tasks run",
+    "not_judged": "its placement depends on generic resources or cluster volumes, or the nodes lack capacity",
+}
+
+
+@dataclasses.dataclass(kw_only=True)
+class RebalancePlan(Plan):
+    steps: dict[str, str] = dataclasses.field(default_factory=dict)  #: the cluster ID for one manager of each swarm
+    anonymous_volumes: dict[str, list[AnonymousVolume]] = dataclasses.field(default_factory=dict)  #: by node ID
+
+
+@PLANNER.phase(required=["__rebalance_info"])
+def plan(play: Play) -> RebalancePlan:
+    """Choose one manager of each swarm."""
+    _require_choice(play)
+    swarms = [swarm for swarm in _swarms(play) if not swarm.problem]
+    return RebalancePlan(
+        lines=[detail(f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services") for swarm in swarms],
+        steps={str(swarm.host): swarm.cluster_id for swarm in swarms},
+        anonymous_volumes={
+            info.node_id: info.facts.workloads.anonymous_volumes
+            for info in play.infos.values()
+            if info.node_id and info.facts.workloads
+        },
+    )
+
+
+def _require_choice(play: Play) -> None:
+    options = play.options_for(RebalanceOptions)
+    if not (options.services or options.labels):
+        remedy = "Set rebalance_services or rebalance_labels. For all services, add -e 'rebalance_services=*'"
+        raise Refused("rebalance services", "none were chosen", remedy)
+
+
+def _swarms(play: Play) -> t.Iterator[Swarm]:
+    """Yield the swarms of the play. Unusable settings are a problem of their swarm."""
+    for swarm in swarms_of(play.infos):
+        try:
+            _require_choice(play.adopt_settings(swarm.infos, must_agree=True))
+        except Refused as error:
+            yield dataclasses.replace(swarm, problem=str(error))
+        else:
+            yield swarm
+
+
+@PLANNER.phase(required=["__rebalance_info", "__rebalance_chosen"])
+def move_request(play: Play) -> MoveRequest:
+    """Request that the selected services are spread with their data. Only a manager knows the labels that select them."""
+    only_swarm(play, "move data")
+    request = MoveRequest(minimum_moves=max(1, play.options_for(RebalanceOptions).minimum_moves))
+    for outcome in play.outcomes("chosen", RebalanceResult).values():
+        if outcome.value is None:
+            request.failures.append(f"{outcome.cause}.")
+        else:
+            request.services += [service.name for service in outcome.value.services]
+    return request
+
+
+@PLANNER.phase(required=["__rebalance_info", "__rebalance_outcome"])
+def report(play: Play) -> Plan:
+    """Report the outcome for the services of each swarm."""
+    outcomes = {host: with_progress(outcome) for host, outcome in play.outcomes("outcome", RebalanceResult).items()}
+    swarms = list(_swarms(play))
+    # A silent worker only keeps the services that may have data on it from moving.
+    workers = set(play.groups.get(play.shared.swarm_workers_group, ()))
+    workers.difference_update(play.groups.get(play.shared.swarm_managers_group, ()))
+    others = {host: info for host, info in play.infos.items() if host not in workers}
+    summary = report_swarms(others, swarms, outcomes, summarize)
+    summary.lines = [detail(line) if line not in summary.failures else line for line in summary.lines]
+    report_blank_managers(summary, play, play.hosts)
+    for swarm in swarms:
+        result = outcomes[swarm.host].value if swarm.host in outcomes else None
+        if result:
+            summary.verdict += _verdict(swarm, result, is_check_mode=play.check)
+        if result and result.underused_nodes:
+            summary.closing_warnings.append(_crowding_warning(play.for_hosts(swarm.infos), swarm, result))
+    return summary
+
+
+def _verdict(swarm: Swarm, result: RebalanceResult, *, is_check_mode: bool) -> list[str]:
+    """Count the rebalanced services, and give a line to each one that was moved, or left uneven."""
+    if not result.services:
+        headline = f"No service of swarm {swarm.cluster_id} was chosen, so nothing was changed."
+    else:
+        moved = sum(service.outcome == "rebalanced" for service in result.services)
+        even = sum(service.outcome == "even" and not service.reason for service in result.services)
+        count = f"{counted(moved, 'service')} would be" if is_check_mode else counted_were(moved, "service")
+        headline = f"{count} rebalanced in swarm {swarm.cluster_id}."
+        if even:
+            headline += f" {counted_were(even, 'service')} already spread evenly."
+    lines = []
+    for service in result.services:
+        if service.outcome in _LEFT_BECAUSE:
+            lines.append(f"{service.name} was skipped: {_LEFT_BECAUSE[service.outcome]}")
+        elif service.outcome == "even" and service.reason:
+            lines.append(f"{service.name} was not moved: {service.reason}")
+        elif service.outcome in ("rebalanced", "still_uneven", "local_data"):
+            lines.append(_describe_services(RebalanceResult(services=[service])))
+    lines += [f"no service has the label {label}" for label in result.unmatched_labels or ()]
+    return [headline, *(f"  {line}" for line in lines)]
+
+
+def _crowding_warning(play: Play, swarm: Swarm, result: RebalanceResult) -> str:
+    """Name the nodes that stay underused, and the command that moves services there."""
+    nodes = [
+        f"{node} keeps fewer tasks than other nodes" if count else f"{node} stays empty"
+        for node, count in sorted((result.underused_nodes or {}).items())
+    ]
+    crowded = [service for service in result.services if service.outcome == "crowded"]
+    names = [service.name for service in crowded]
+    caution = ""
+    if local := [service.name for service in crowded if service.reason]:
+        caution = (
+            f"First check that every node has the images and bind mounts of {abridged(local)}, or can pull the images. "
+        )
+    options = ["-e", f"rebalance_services={','.join(names)}"]
+    if play.options_for(RebalanceOptions).method != "force_update":
+        options += ["-e", "rebalance_method=force_update"]
+    if not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(swarm.infos):  # others may lack the names
+        options += ["--limit", ",".join(swarm.infos)]
+    return warning(
+        f"swarm {swarm.cluster_id}: {abridged(nodes)}. Changing that restarts {abridged(names)}, and a service with one task can be "
+        f"down until its new task runs. {caution}"
+        f"To accept that short outage: ansible-playbook quorate.swarm.rebalance {shlex.join(options)}"
+    )
+
+
+def with_progress(outcome: Outcome[RebalanceResult]) -> Outcome[RebalanceResult]:
+    """Add the services that were handled before a failure to its message."""
+    progress = _describe_services(outcome.read_as(RebalanceResult)) if outcome.cause else ""
+    if not progress:
+        return outcome
+    return Outcome(RebalanceResult, {"failed": True, "msg": f"{outcome.cause}. Before that: {progress}"})
+
+
+def summarize(result: RebalanceResult) -> str:
+    """Describe a successful run in one line."""
+    return _describe_services(result) or "none of its services was chosen"
+
+
+def _describe_services(result: RebalanceResult) -> str:
+    parts = []
+    untouched = []
+    for service in result.services:
+        status = f"{service.name} {service.outcome.replace('_', ' ')}"
+        if service.outcome in ("rebalanced", "still_uneven"):
+            after = service.after or {}
+            counts = (f"{host} {count} to {after.get(host, 0)}" for host, count in service.before.items())
+            parts.append(f"{status} ({', '.join(counts)})")
+        elif service.outcome == "local_data":
+            parts.append(f"{service.name} left uneven ({with_variable_names(service.reason, 'rebalance')})")
+        elif service.outcome != "failed":
+            untouched.append(status)
+    if untouched:
+        parts.append(f"not touched: {', '.join(untouched)}")
+    parts += [f"no service has the label {label}" for label in result.unmatched_labels or ()]
+    return "; ".join(parts)

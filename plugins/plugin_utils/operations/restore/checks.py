@@ -1,0 +1,122 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide whether an archive may be applied, from the dry run of swarm_restore and the state of the other hosts."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils.errors import Refused
+from ....module_utils.results.restore import ArchivedSwarm, RestoreFailure, RestoreResult
+from ...framework.planning.lines import condensed, detail
+from ...framework.planning.outcome import Outcome
+from ...framework.planning.plan import Play
+from ...framework.planning.swarms import LEADERLESS
+from ...swarm.recovery import fencing
+from ...swarm.recovery.engine_starts import running_managers
+from ...swarm.recovery.host_plan import host_rows
+from ...swarm.recovery.joins import Role, describe_joins
+from . import description
+from .model import Restoration, RestorePlan
+
+_LOST = "restore_lost_managers"
+
+
+@dataclasses.dataclass(frozen=True)
+class RestoreChecks:
+    """The checks before a restore. They cover the managers and workers of the inventory, also outside the play."""
+
+    restoration: Restoration
+    play: Play
+
+    def add_refusal(self, restore: RestorePlan, checked: Outcome[RestoreResult]) -> None:
+        """Fail with the obstacles of all hosts, unless the module refused because an earlier run has restored the host."""
+        host = self.restoration.host
+        failure = checked.read_as(RestoreFailure)
+        state = failure.error_details.state
+        if self._was_restored(restore.cluster_id, state):
+            restore.tidy = state == "manager"
+            restore.lines.append(
+                f"{host} already runs this swarm, so its state will be kept. It must reconnect to the other managers"
+            )
+        else:
+            restore.failures.append(checked.message or f"{host}: the host cannot be reached")
+            if failure.managers is not None:
+                swarm = checked.read_as(ArchivedSwarm)
+                fence = self._fence(swarm)
+                if fence.reasons:
+                    restore.failures.append(str(self._not_fenced(swarm, fence)))
+
+    def add_restore(self, restore: RestorePlan, checked: RestoreResult, joins: t.Mapping[str, Role]) -> None:
+        """Describe the restore, with the warnings of revoked credentials. Raises Refused if another manager may be running."""
+        fence = self._fence(checked)
+        if fence.reasons:
+            raise self._not_fenced(checked, fence)
+        host = self.restoration.host
+        manifest = self.restoration.archive.manifest
+        restore.cluster_id = checked.cluster_id
+        restore.trust = description.trust_warnings(self.play, manifest, checked)
+        hosts = [
+            f"verified as stopped or outside this swarm: {', '.join(fence.stopped) or 'none'}",
+            f"declared lost: {', '.join(fence.lost) or 'none'}",
+            *describe_joins(joins),
+        ]
+        restore.lines += [
+            *condensed(hosts, *host_rows(self.play, host, checked.cluster_id, fence, joins)),
+            *fence.reminders(),
+            *map(detail, description.worker_restarts(checked, self.play.latest("swarm_workers_group"))),
+            *(checked.point.summary if checked.point else ()),
+            *checked.impact,
+            *description.token_lines(self.play),
+            *(restore.trust or [description.trust_notice(self.play, manifest)]),
+        ]
+        restore.intent = description.intent(self.restoration, checked, self.play.everybody()[host].state, self.play.now)
+
+    def _was_restored(self, cluster_id: str, state: str | None) -> bool:
+        """Whether an earlier run has restored a host that was locked, or has no quorum yet.
+
+        Such a host lacks its quorum only while it waits for a newly joined manager, which the archive does not list.
+        """
+        host = self.restoration.host
+        infos = self.play.everybody()
+        manifest = self.restoration.archive.manifest
+        if manifest is None or self.restoration.options.replace_state or infos[host].cluster_id != cluster_id:
+            return False
+        archived = {node.id for node in manifest.inventory.nodes}
+        joined = {info.node_id for other, info in infos.items() if other != host} - archived
+        return state == "manager" or (state in LEADERLESS and not joined.isdisjoint(infos[host].known_managers))
+
+    def _fence(self, checked: ArchivedSwarm) -> fencing.Fence:
+        """Check that every other manager is verified as stopped, or declared lost."""
+        options = self.restoration.options
+        host = self.restoration.host
+        workers = self.play.latest("swarm_workers_group")
+        # A worker of the inventory may still run as a manager.
+        running = {other: workers[other] for other in running_managers(workers, checked.cluster_id)}
+        for other, info in workers.items():  # or start as one at any time, through its socket
+            if info.facts.engine.active_units and info.state_directory.role == "manager":
+                running[other] = info
+        # At another address, the archived manager was another host, unless its state is on this disk.
+        is_other = checked.moved_from is not None and self.play.everybody()[host].node_id != checked.node_id
+        # No other manager can run at the address that this one moves to.
+        elsewhere = [
+            manager
+            for manager in checked.managers
+            if manager.id == checked.node_id or manager.address != checked.address
+        ]
+        return fencing.fence_plan(
+            {**running, **self.play.latest("swarm_managers_group")},
+            target=host,
+            cluster_id=checked.cluster_id,
+            node_id="" if is_other else checked.node_id,
+            managers=[fencing.KnownNode(manager.id, manager.hostname, manager.address) for manager in elsewhere],
+            peers={peer.address: peer.state for peer in checked.peers},
+            lost=options.lost_managers,
+            variable=_LOST,
+        )
+
+    def _not_fenced(self, swarm: ArchivedSwarm, fence: fencing.Fence) -> Refused:
+        cause = "another manager may be alive, which would cause a split brain and lose writes. Nothing was changed"
+        return Refused(f"restore swarm {swarm.cluster_id}", f"{cause}.\n{fence.refusal(self.play, _LOST)}")

@@ -1,0 +1,132 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which hosts replace the nodes of a restored swarm. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils.errors import Refused
+from ....module_utils.results.backup_info import ArchivedSpecs
+from ....module_utils.results.manifest import Manifest
+from ....module_utils.results.unpark import UnparkResult
+from ....module_utils.yaml_text import as_options
+from ...framework.planning.lines import warning
+from ...framework.planning.own_groups import groups_remedy
+from ...framework.planning.plan import Play
+from ...stores.points.choice.succession import Succession
+from ...stores.points.point.manifest import Point, PointNode
+from ...stores.points.restore.lost_swarm import DataPlan, DataRestored
+from ...swarm.recovery import joins
+from .options import RestoreOptions
+
+
+def _matched(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, host: str = "") -> Succession:
+    """Match nodes to the hosts of the play that are in no other swarm. The restore host may leave its swarm."""
+    infos = {
+        name: info
+        for name, info in play.infos.items()
+        if name not in play.delegates and (info.cluster_id in ("", cluster_id) or name == host)
+    }
+    succession = Succession.of(nodes, infos, play.options_for(RestoreOptions).nodes, "restore_nodes")
+    succession.elsewhere = {name: info for name, info in play.infos.items() if info.cluster_id not in ("", cluster_id)}
+    return succession
+
+
+def first_manager(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, archived: str) -> str:
+    """Return the host that replaces the archived manager, given by its node ID. Raises Refused if there is none."""
+    succession = _matched(play, nodes, cluster_id)
+    succession.refuse_host_elsewhere(archived)
+    host = succession.hosts.get(archived)
+    if not host:
+        cause = f"no reachable host has the name of {succession.name_of(archived)}, the archived manager"
+        example = ",".join(f"{node.hostname}=HOST" for node in nodes)
+        remedy = (
+            "To choose the first manager, add -e restore_host=HOST. "
+            f"If the hosts have new names, say which replaces each node: {as_options({'restore_nodes': example})}"
+        )
+        raise Refused("restore a swarm", cause, remedy)
+    return host
+
+
+def succession_of(play: Play, host: str, manifest: Manifest, point: Point | None) -> Succession:
+    """Match all nodes. `host` gets the identity of the archived manager, and so must get its data."""
+    archived = manifest.node
+    succession = _matched(play, point.nodes if point else nodes_of(manifest), manifest.cluster.id, host)
+    if archived.id in succession.given:
+        return succession
+    namesake = succession.hosts.get(archived.id)
+    if namesake not in (None, host):
+        raise _identity_refusal(host, namesake, manifest)
+    if host not in succession.hosts.values():
+        succession.hosts[archived.id] = host
+    return succession
+
+
+def nodes_of(manifest: Manifest) -> list[PointNode]:
+    return [PointNode(node.id, node.hostname or node.id) for node in manifest.inventory.nodes]
+
+
+def _identity_refusal(host: str, namesake: str, manifest: Manifest) -> Refused:
+    hostname = manifest.node.hostname
+    cause = f"{host} would get the labels and node ID of the archived manager {hostname}, and {namesake} its name"
+    remedy = f"Add {as_options({'restore_host': namesake})}. If {host} really replaces {hostname}, add {hostname}={host} to restore_nodes"
+    return Refused("restore a swarm", cause, remedy)
+
+
+def find_namesake(play: Play, host: str, manifest: Manifest) -> str:
+    """Return the host with the name of the archived manager; empty if there is none, or it is `host`."""
+    namesake = _matched(play, nodes_of(manifest), manifest.cluster.id, host).hosts.get(manifest.node.id, "")
+    return "" if namesake == host else namesake
+
+
+def expected_joins(play: Play, host: str, manifest: Manifest) -> dict[str, joins.Role]:
+    """Return the hosts that will join the restored manager on `host`, each with its role."""
+    if not play.options_for(RestoreOptions).join:
+        return {}
+    return joins.expected_joins(play, host, manifest.cluster.id, {node.id for node in manifest.inventory.nodes})
+
+
+def stranger_warnings(play: Play, host: str, manifest: Manifest, point: Point | None) -> list[str]:
+    """Warn of the hosts that will join although they are in no swarm, and replace no node."""
+    nodes = {node.id: node for node in (*nodes_of(manifest), *(point.nodes if point else ()))}
+    own = {host, *_matched(play, list(nodes.values()), manifest.cluster.id, host).hosts.values()}
+    hostnames = {node.hostname for node in nodes.values()}
+    own.update(name for name in play.delegates if play.infos[name].hostname in hostnames)
+    own.update(name for name, info in play.infos.items() if info.cluster_id == manifest.cluster.id)
+    strangers = [name for name in expected_joins(play, host, manifest) if name not in own]
+    if not strangers:
+        return []
+    return [
+        warning(
+            f"the backup has no node for {', '.join(strangers)}. A host that joins gets the swarm's tasks and secrets. "
+            "If it replaces a node of another name, say so in restore_nodes. To leave out hosts of another swarm, "
+            f"{groups_remedy(play, own, strangers)}"
+        )
+    ]
+
+
+def check_identity(play: Play, host: str, namesake: str, manifest: Manifest, specs: ArchivedSpecs | None) -> str:
+    """Return a warning that a host takes the node of another. Raises Refused if either would lose its node's settings."""
+    refusal = _identity_refusal(host, namesake, manifest)
+    for node in specs.nodes if specs else ():
+        is_affected = node.id == manifest.node.id or node.hostname == play.infos[host].hostname
+        if is_affected and (node.labels or node.availability != "active"):
+            raise refusal
+    return warning(f"{refusal.cause}. {refusal.remedy}")
+
+
+def unstarted(play: Play, data: DataPlan) -> list[str]:
+    """A failure for each service that stays parked although the restore has brought data of it, or had none to bring."""
+    result = play.outcome("unparked", UnparkResult).value
+    restored = {(steps.hostname, name) for steps in data.hosts.values() for name in steps.origins}
+    held_back = (play.outcome("data_outcome", DataRestored).value or DataRestored()).held_back
+    waiting = [task for task in result.waiting if f"service/{task.service}" not in held_back] if result else []
+    failures = []
+    for task in waiting:
+        if any((task.node, name) in restored for name in task.data):
+            failures.append(f"{task.service}.{task.slot} has not started on its restored data, see above.")
+        elif task.service in data.dependent:
+            failures.append(f"{task.service}.{task.slot} has not started, because its storage is missing, see above.")
+    return failures

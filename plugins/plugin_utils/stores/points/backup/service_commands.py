@@ -1,0 +1,19 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands for a service and its data that both a backup and health print."""
+
+from __future__ import annotations
+
+import shlex
+
+from .....module_utils.engine.services.purpose import JOB
+from .....module_utils.yaml_text import as_options
+
+
+def send_back_command(service: str) -> str:
+    return f"ansible-playbook quorate.swarm.bring_nodes_back {as_options({'bring_nodes_back_send_back': service})}"
+
+
+def declare_job_command(service: str) -> str:
+    return f"docker service update --detach --label-add {JOB}=true {shlex.quote(service)}"

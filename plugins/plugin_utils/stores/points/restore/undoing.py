@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tell the user how to finish or undo a restore in place. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .....module_utils.encoding import Json
+from .....module_utils.engine.services.storage import LocalData
+from .....module_utils.errors import Refused
+from .....module_utils.parsing.text import unquoted
+from .....module_utils.results.data_restore import RestoredData, StagedData
+from .....module_utils.yaml_text import as_options
+from ....framework.planning.lines import warning
+from ..choice.kept_choice import recorded_choice
+from ..point.manifest import created_of
+
+CANCEL = "ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
+GIVE_UP = (
+    "If the restore can be neither finished nor undone, start the services on the partly overwritten data, in which "
+    f"files may be missing or incomplete: {CANCEL} -e restore_data_give_up=true"
+)
+
+
+def parse_undo(given: str) -> str:
+    """The ID in restore_data_undo; empty if none is given. Raises Refused."""
+    identifier = unquoted(given).upper()
+    if identifier and not created_of(identifier):
+        remedy = "Use the ID that the restore in place has printed. The report of each backup repeats it"
+        raise Refused("use restore_data_undo", f"{given} is not an ID such as 20260131T020304Z", remedy)
+    return identifier
+
+
+def undo_lines(
+    data: t.Iterable[RestoredData | StagedData], untouched: t.Mapping[str, t.Sequence[str]] | None = None
+) -> list[str]:
+    """Report lines that say how to undo the restore.
+
+    Empty if none of this data was stored for an undo. Each attempt of an interrupted restore has its own ID.
+    `untouched` has, by the data's selector, the nodes of the recovery point whose copy has overwritten nothing.
+    """
+    stored = [item for item in data if item.undo]
+    by_nodes: dict[tuple[str, ...], list[str]] = {}
+    for name in sorted({LocalData(item.kind, item.source).selector for item in stored}):
+        by_nodes.setdefault(tuple((untouched or {}).get(name, ())), []).append(name)
+    lines = []
+    for nodes, names in by_nodes.items():
+        options = _options(in_place_request(names, min(item.undo for item in stored)))
+        if nodes:
+            options += " " + as_options({"restore_data_nodes": dict.fromkeys(nodes, "none")})
+        lines.append(
+            f"The previous data is in the repository. To get it back: ansible-playbook quorate.swarm.restore_data {options}"
+        )
+    return lines
+
+
+def in_place_request(data: t.Iterable[str], undo: str) -> Json:
+    """The values of restore_data and restore_data_undo, as recorded in the label of a stopped service."""
+    return {"data": list(data), "undo": undo}
+
+
+def _recorded_request(spec: Json) -> Json:
+    request = recorded_choice(spec).get("in_place")
+    return request if isinstance(request, dict) and isinstance(request.get("data"), list) else {}
+
+
+def options_to_finish(spec: Json) -> str:
+    """The options of the restore in place or the undo that has stopped a service; empty if none has."""
+    request = _recorded_request(spec)
+    return _options(request) if request else ""
+
+
+def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
+    """Warnings for a run that takes over these services from another undo."""
+    others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
+    return [
+        warning(
+            f"this run gives up an unfinished undo. For the data of that undo: ansible-playbook quorate.swarm.restore_data {options}"
+        )
+        for options in sorted(others)
+    ]
+
+
+def _options(request: Json) -> str:
+    mode = {"restore_data_undo": request["undo"]} if request.get("undo") else {"restore_data_in_place": "true"}
+    return as_options({"restore_data": request["data"], **mode})

@@ -1,0 +1,196 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Remedies for services with local data. None of their commands lets a task start on a node without its data."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import shlex
+import typing as t
+
+from ....module_utils.encoding import Json
+from ....module_utils.engine.model import Node
+from ....module_utils.engine.services.placement import constraints_of
+from ....module_utils.engine.services.purpose import JOB
+from ....module_utils.workloads.data_location import Status, TaskData, data_label
+from ....module_utils.workloads.impact import evicted_services
+from ....module_utils.workloads.node_constraints import is_pin
+from ....module_utils.workloads.overrides.registry import without_readable
+from ...stores.points.backup.service_commands import send_back_command
+from .observation import Observation
+
+BRING_NODES_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"
+_NOW = "$(date -u +%Y-%m-%dT%H:%M:%SZ)"
+_LABEL = re.compile(r"\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*", re.IGNORECASE)
+
+
+def start_advice(seen: Observation, service_id: str) -> str:
+    """How to start a service that Swarm leaves down, as the end of a sentence."""
+    name = seen.specs[service_id]["Name"]
+    force = f"--force {shlex.quote(name)}"
+    data = DataService.of(seen, service_id)
+    if data is None or not data.exists:
+        return f"start it: docker service update {force}"
+    if data.only_home:
+        return f"start it on its data: docker service update {data.pin_option()} {force}"
+    if len(data.homes) > 1 and seen.abandoned(service_id):
+        return f"restart all its tasks, each on its data: {send_back_command(name)}"
+    if len(data.homes) > 1:
+        return f"label it with {JOB}=false. The next health check then prints how to start it"
+    return "find the node with its data, and pin the service to that node"
+
+
+def accept_command(seen: Observation, task: TaskData) -> str:
+    """The command that declares the data on the present node of a task to be current."""
+    label = shlex.quote(data_label(task.service, task.slot))
+    return f"docker node update --label-add {label}={_NOW} {_argument(seen, seen.workloads.nodes[task.node])}"
+
+
+def services_with_data_on(seen: Observation, node_id: str) -> list[str]:
+    """The names of the services whose current data is on a node, wherever their tasks are.
+
+    A global service has data on each of its nodes, so it counts only if no node is left to run it.
+    """
+    names = []
+    for tasks in seen.task_data.values():
+        if any(task.home == node_id for task in tasks):
+            names.append(tasks[0].service)
+    for service in seen.workloads.services:
+        if any(task.node_id == node_id and seen.workloads.data_of(service, task) for task in seen.stranded(service)):
+            names.append(service["Spec"]["Name"])
+    return sorted(names)
+
+
+def node_name(seen: Observation, node_id: str) -> str:
+    return seen.hosts.get(node_id) or seen.workloads.hostname(node_id)
+
+
+def _argument(seen: Observation, node: Node) -> str:
+    """The name or ID of a node for a docker command, which rejects ambiguous host names."""
+    namesakes = [other for other in seen.workloads.nodes.values() if other.hostname == node.hostname]
+    is_usable = len(namesakes) == 1 and re.fullmatch(r"\w[\w.-]*", node.hostname)
+    return shlex.quote(node.hostname if is_usable else node.id)
+
+
+@dataclasses.dataclass(frozen=True)
+class DataService:
+    """A replicated service with local data."""
+
+    seen: Observation
+    spec: Json
+    tasks: t.Sequence[TaskData]
+
+    @classmethod
+    def all_of(cls, seen: Observation) -> list[DataService]:
+        specs = {service["ID"]: service["Spec"] for service in seen.workloads.services}
+        return [cls(seen, specs[key], tasks) for key, tasks in seen.task_data.items()]
+
+    @classmethod
+    def of(cls, seen: Observation, service_id: str) -> DataService | None:
+        """Look up a service; None unless it is replicated and has local data."""
+        if service_id not in seen.task_data:
+            return None
+        spec = next(service["Spec"] for service in seen.workloads.services if service["ID"] == service_id)
+        return cls(seen, spec, seen.task_data[service_id])
+
+    @property
+    def has_left(self) -> bool:
+        return any(task.status is Status.LEFT for task in self.tasks)
+
+    @property
+    def name(self) -> str:
+        return self.tasks[0].service
+
+    @property
+    def homes(self) -> list[str]:
+        """The IDs of the nodes that are known to have its data."""
+        return sorted({task.home for task in self.tasks if task.home})
+
+    @property
+    def exists(self) -> bool:
+        """Whether any node has data of it."""
+        return any(task.home or task.candidates for task in self.tasks)
+
+    @property
+    def only_home(self) -> str:
+        """The node to which the whole service can be pinned; empty if there is none, or if that is in doubt."""
+        is_known = all(task.home and task.is_certain and not task.stays_behind for task in self.tasks)
+        return self.homes[0] if is_known and len(self.homes) == 1 else ""
+
+    @property
+    def constraints(self) -> list[str]:
+        """The placement constraints of the service, without temporary ones."""
+        return constraints_of(without_readable(self.spec))
+
+    def where(self) -> str:
+        """Its data and the nodes that have it, as a phrase."""
+        return "; ".join(self._describe_data_on(node_id) for node_id in self.homes)
+
+    def _describe_data_on(self, node_id: str) -> str:
+        data = sorted({data for task in self.tasks if task.home == node_id for data in task.data})
+        return f"{', '.join(map(str, data))} on {node_name(self.seen, node_id)}"
+
+    def pin_option(self) -> str:
+        """The option of docker service update that confines it to only_home. A node ID survives a new host name."""
+        return f"--constraint-add {shlex.quote(f'node.id=={self.only_home}')}"
+
+    def unmet(self, node_id: str) -> list[str]:
+        """Its constraints that exclude a node."""
+        place = next(place for place in self.seen.workloads.places if place.node.id == node_id)
+        return [constraint for constraint in self.constraints if not place.meets(constraint)]
+
+    def repinned(self) -> list[str] | None:
+        """Its constraints with a pin to another node replaced by one to its data. None if there is no such pin."""
+        wrong = self.unmet(self.homes[0]) if len(self.homes) == 1 else []
+        if not wrong or not all(map(is_pin, wrong)):
+            return None
+        kept = [constraint for constraint in self.constraints if constraint not in wrong]
+        return list(dict.fromkeys([*kept, f"node.id=={self.homes[0]}"]))
+
+    def obstacles(self, *, may_repin: bool = False) -> list[str]:
+        """Say why the nodes with its data cannot run its tasks, and what to do. Empty if they can."""
+        found = [self._unavailable(node_id) for node_id in self.homes]
+        if not (may_repin and self.repinned()):
+            found += [self._excluded(node_id) for node_id in self.homes]
+        return [obstacle for obstacle in found if obstacle]
+
+    def _unavailable(self, node_id: str) -> str:
+        node = self.seen.workloads.nodes[node_id]
+        subject = f"The node with its data ({self._describe_data_on(node_id)})"
+        if node.state != "ready":
+            return (
+                f"{subject} is {node.state}. If it is lost for good, see quorate.swarm.restore_data. Otherwise start "
+                f"its host, and run: {BRING_NODES_BACK}"
+            )
+        if node.availability != "active":
+            state = "drained" if node.availability == "drain" else "paused"
+            return f"{subject} is {state}. Run: docker node update --availability active {_argument(self.seen, node)}"
+        return ""
+
+    def _excluded(self, node_id: str) -> str:
+        node = self.seen.workloads.nodes[node_id]
+        unmet = self.unmet(node_id)
+        if not unmet:
+            return ""
+        cause = f"The node with its data ({self._describe_data_on(node_id)}) does not meet {' and '.join(unmet)}"
+        if any("node.hostname" in constraint.lower() for constraint in unmet):
+            cause += f", because its host name is {node.hostname}"
+        if labels := self._missing_labels(node, unmet):
+            options = " ".join(f"--label-add {shlex.quote(f'{name}={value}')}" for name, value in labels.items())
+            return f"{cause}. Run: docker node update {options} {_argument(self.seen, node)}"
+        if not self.only_home:
+            return f"{cause}. Change the node or the constraint so that only the nodes with its data match"
+        options = " ".join(f"--constraint-rm {shlex.quote(constraint)}" for constraint in unmet)
+        return f"{cause}. Run: docker service update {self.pin_option()} {options} {shlex.quote(self.name)}"
+
+    def _missing_labels(self, node: Node, unmet: t.Sequence[str]) -> dict[str, str]:
+        """The labels that satisfy these constraints, unless there are none or they would evict other tasks."""
+        matches = [match for match in map(_LABEL.fullmatch, unmet) if match]
+        labels = {match[1]: match[2] for match in matches}
+        if len(labels) < len(unmet):
+            return {}
+        evicted = evicted_services(self.seen.workloads, dataclasses.replace(node, labels={**node.labels, **labels}))
+        here = {task.service_id for task in self.seen.workloads.tasks if task.node_id == node.id}
+        return {} if evicted & here else labels

@@ -1,0 +1,236 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe why the tasks of a service do not run, and choose the remedy from Docker's message."""
+
+from __future__ import annotations
+
+import ipaddress
+import itertools
+import re
+import shlex
+import typing as t
+
+from ....module_utils.encoding import Json
+from ....module_utils.engine.services.placement import constraints_of
+from ....module_utils.engine.services.purpose import restart_condition, restart_policy
+from ....module_utils.engine.services.storage import local_data
+from ....module_utils.engine.services.task_errors import MISSING_IMAGE
+from ....module_utils.engine.services.task_problems import POOL_OVERLAPS, TaskProblem
+from ....module_utils.listing import abridged
+from ....module_utils.results.info import NetworkInfo, ServiceInfo
+from ....module_utils.workloads.overlooked import nodes_with_room
+from ....module_utils.workloads.overrides.hold_label import HOLD
+from ....module_utils.workloads.overrides.parking_label import PARKED
+from ...framework.runtime.ad_hoc import ad_hoc_command
+from .data_advice import BRING_NODES_BACK, DataService, start_advice
+from .network_remedies import restart_engine
+from .observation import Observation
+from .task_remedies import (
+    CHECK_OUTPUT,
+    DELETE_VXLAN,
+    FULL_INGRESS,
+    FULL_NETWORK,
+    JUST_STARTING,
+    LIST_TASKS,
+    OVERLAP,
+    OVERLOOKED,
+    STILL_STARTING,
+    STOP_FIRST,
+    Remedy,
+    for_message,
+)
+
+
+def describe(seen: Observation, problems: t.Iterable[TaskProblem]) -> str:
+    return "; ".join(_describe(seen, problem) for problem in problems)
+
+
+def _describe(seen: Observation, problem: TaskProblem) -> str:
+    text = f"{problem.tasks} in state {problem.state}"
+    if problem.node_ids:
+        text += f" on {_node_names(seen, problem)}"
+    if not problem.error:
+        text += f" for {problem.seconds} s"
+    networks = _networks(seen, problem)
+    if _is_local_overlap(problem):
+        text += f", where {_describe_overlap(seen, problem)}"
+    elif networks:
+        listed = (f"{network.name} ({', '.join(network.subnets) or 'no subnet'})" for network in networks)
+        text += f", waiting for an address in {' or '.join(listed)}"
+    return f'{text}: "{problem.error}"' if problem.error else text
+
+
+def _networks(seen: Observation, problem: TaskProblem) -> list[NetworkInfo]:
+    return [network for network in seen.swarm.view.facts.networks or () if network.id in problem.networks]
+
+
+def _is_local_overlap(problem: TaskProblem) -> bool:
+    """Whether a node has rejected a subnet. If the leader rejects it, the task is never assigned to a node."""
+    return POOL_OVERLAPS in problem.error and bool(problem.node_ids)
+
+
+def _overlaps(seen: Observation, problem: TaskProblem) -> list[tuple[NetworkInfo, str]]:
+    """Return each overlay network of the tasks that overlaps a local network of their nodes, with a description of the latter."""
+    found = []
+    for host in (seen.hosts.get(node_id, "") for node_id in problem.node_ids):
+        facts = seen.swarm.infos[host].facts.applications if host else None
+        if facts is None:
+            continue
+        for local, overlay in itertools.product(facts.local_networks, _networks(seen, problem)):
+            pairs = itertools.product(local.subnets, overlay.subnets)
+            if any(
+                ipaddress.ip_network(own, False).overlaps(ipaddress.ip_network(other, False)) for own, other in pairs
+            ):
+                found.append((overlay, f"the network {local.name} ({', '.join(local.subnets)}) of {host}"))
+    return found
+
+
+def _describe_overlap(seen: Observation, problem: TaskProblem) -> str:
+    phrases = [
+        f"the overlay network {overlay.name} ({', '.join(overlay.subnets)}) overlaps {local}"
+        for overlay, local in _overlaps(seen, problem)
+    ]
+    return " and ".join(phrases) or "one of its overlay networks overlaps a network of the node"
+
+
+def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None) -> str:
+    """Return what to do about the most frequent problem. Words in capitals are for the operator to fill in."""
+    labels = seen.specs.get(service.id, {}).get("Labels") or {}
+    data = DataService.of(seen, service.id)
+    if PARKED in labels:
+        return f"The service is parked. Unless a restore waits for your choice, release it: {BRING_NODES_BACK}"
+    if data and (obstacles := data.obstacles()):
+        return ". ".join(obstacles)
+    if HOLD in labels and problem and problem.state == "pending":
+        return f"An operation holds the service on its node. If it was interrupted, run: {BRING_NODES_BACK}"
+    problem = problem or TaskProblem(service.id, state="", error="", tasks=0, node_ids=[], seconds=0)
+    remedies = [_fill_in(_choose(seen, service, problem), seen, service, problem)]
+    if seen.abandoned(service.id):
+        remedies.append(
+            f"{_why_abandoned(seen.specs[service.id])}. Once the cause is gone, {start_advice(seen, service.id)}"
+        )
+    hint = _hidden_images(seen, _hosts(seen, problem)) if re.search(MISSING_IMAGE, problem.error) else ""
+    return hint + ". ".join(remedies)
+
+
+def _fill_in(chosen: Remedy, seen: Observation, service: ServiceInfo, problem: TaskProblem) -> str:
+    spec = seen.specs.get(service.id, {})
+    data = DataService.of(seen, service.id)
+    suspects = _suspect_networks(seen, problem)
+    has_data = bool(data or (spec and "Replicated" not in spec["Mode"] and local_data(spec, seen.workloads.policy)))
+    text = (chosen.with_data if has_data else "") or chosen.text
+    update = "docker service update"
+    if data and data.only_home:
+        update += f" {data.pin_option()}"
+    elif data and "{update}" in text:
+        text = _without_update(text, data)
+    constraints = constraints_of(spec) if spec else []
+    hosts = _hosts(seen, problem)
+    pattern = ",".join(hosts) or "HOST"
+    return text.format(
+        id=service.id,
+        restart=_restart(seen, hosts) if "{restart}" in text else "",
+        update=update,
+        service=shlex.quote(service.name),
+        running=service.running or 0,
+        nodes=_node_names(seen, problem) or "the node",
+        read_check=ad_hoc_command(pattern, CHECK_OUTPUT.format(id=service.id), module="shell"),
+        delete_vxlan=ad_hoc_command(pattern, DELETE_VXLAN, module="shell"),
+        constraint=shlex.quote(constraints[0]) if len(constraints) == 1 else "CONSTRAINT",
+        network=shlex.quote(suspects[0].name) if len(suspects) == 1 else "NETWORK",
+    )
+
+
+def _hosts(seen: Observation, problem: TaskProblem) -> list[str]:
+    return [seen.hosts[node_id] for node_id in problem.node_ids if node_id in seen.hosts]
+
+
+def _restart(seen: Observation, hosts: t.Sequence[str]) -> str:
+    return restart_engine(seen, hosts[0]) if hosts else "Then restart the engine"
+
+
+def _why_abandoned(spec: Json) -> str:
+    condition = restart_condition(spec)
+    if condition != "none" and restart_policy(spec).get("MaxAttempts"):
+        return "Swarm has used up restart_policy.max_attempts, and does not try again"
+    return f"Its restart condition is {condition}, so Swarm does not try again"
+
+
+def _waits_for_old_task(service: ServiceInfo, problem: TaskProblem) -> bool:
+    """Whether a new task cannot be scheduled until the task that it replaces has stopped.
+
+    Insufficient resources do not count: the new task may not fit even without the old one.
+    """
+    is_complete = (service.running or 0) >= (service.desired or 1)
+    return (
+        service.start_first and is_complete and bool(re.search("host-mode port|max replicas per node", problem.error))
+    )
+
+
+def _hidden_images(seen: Observation, hosts: t.Iterable[str]) -> str:
+    """A hint about the first host whose engine has switched its image store, as after a downgrade from 29; empty if none has."""
+    for host in hosts:
+        if store := seen.swarm.infos[host].facts.engine.unused_image_store:
+            value = "true" if store == "containerd" else "false"
+            return (
+                f"{host} also has images in the {store} image store, which its engine does not use. If an upgrade or a "
+                f"downgrade has hidden this one, set features.containerd-snapshotter to {value} in daemon.json, and "
+                "restart the engine. "
+            )
+    return ""
+
+
+def _is_overlooked(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> bool:
+    """Whether the scheduler last reported an unavailable node, although a node has capacity now."""
+    if problem.state != "pending" or "not available for new tasks" not in problem.error:
+        return False
+    if re.search("port already in use|insufficient resources|missing plugin", problem.error):
+        return False
+    workloads = seen.workloads
+    return any(
+        nodes_with_room(workloads, candidate) for candidate in workloads.services if candidate["ID"] == service.id
+    )
+
+
+def _suspect_networks(seen: Observation, problem: TaskProblem) -> list[NetworkInfo]:
+    networks = _networks(seen, problem)
+    named = {overlay.id for overlay, dummy in _overlaps(seen, problem)}
+    return [network for network in networks if network.id in problem.error or network.id in named] or networks
+
+
+def _choose(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> Remedy:
+    if _waits_for_old_task(service, problem):
+        return STOP_FIRST
+    if _is_overlooked(seen, service, problem):
+        return OVERLOOKED
+    if problem.state == "starting" and not problem.error:
+        return STILL_STARTING
+    suspects = _suspect_networks(seen, problem)
+    is_ingress = len(suspects) == 1 and suspects[0].ingress
+    if _is_local_overlap(problem):
+        return Remedy("Remove the network of the node, or give it another subnet") if is_ingress else OVERLAP
+    if is_ingress:
+        return FULL_INGRESS
+    return for_message(problem.error) or _for_unexplained(seen, service, problem)
+
+
+def _for_unexplained(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> Remedy:
+    """Return the remedy for tasks whose message, if they have one, names no known cause."""
+    if problem.state == "new" and problem.networks:
+        return FULL_NETWORK
+    is_starting = any(task.state == "starting" and task.desired == "running" for task in seen.histories[service.id])
+    return JUST_STARTING if is_starting else LIST_TASKS
+
+
+def _without_update(text: str, data: DataService) -> str:
+    """Drop the command from a remedy where no pin can keep the replaced tasks with their data."""
+    if not data.exists:
+        return text
+    advice = text.rpartition(": ")[0].removesuffix(", then")
+    return f"{advice}. An update may start its tasks on nodes without their data, so pin each to its node first"
+
+
+def _node_names(seen: Observation, problem: TaskProblem) -> str:
+    names = [seen.name_of(node) for node in seen.nodes if node.id in problem.node_ids]
+    return abridged(names, 3)

@@ -1,0 +1,37 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A problem that a health check found."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils.engine.quorum import Reason
+
+#: Most severe first.
+SEVERITIES = ("error", "warning", "info")
+#: Findings that leave the state of a swarm uncertain. They cannot be accepted, and they block repairs.
+UNCERTAIN_STATE = ("views_differ", "two_swarms", "node_id_twice")
+
+
+@dataclasses.dataclass(frozen=True)
+class Finding:
+    id: str  #: stable across releases
+    severity: str  #: one of SEVERITIES
+    what: str  #: the problem, with its figures
+    object: str = ""  #: the affected node, host or service; a check leaves it empty for the whole swarm
+    remedy: str = dataclasses.field(kw_only=True)
+
+
+Findings = t.Iterator[Finding]
+
+
+def from_reasons(reasons: t.Iterable[Reason], severity: str, subject: str = "") -> Findings:
+    for reason in reasons:
+        yield Finding(reason.code, severity, reason.message, subject, remedy=reason.remedy)
+
+
+def clock_remedy(host: str) -> str:
+    return f"Synchronize the clock of {host}, for example with chrony or systemd-timesyncd"

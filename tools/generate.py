@@ -36,6 +36,8 @@ DEFECTS_HEAD = (
 MARKUP = re.compile(r"\b(?:O|V|C|M|P|RV|E)\((?:[\w.]+#\w+:)?(?:main:)?((?:[^()]|\([^()]*\))*?)(?:#\w+)?\)")
 #: These are read without Settings.get(), so a default would hide the value in the defaults of the user's own role.
 UNDEFINED = ("maintain_handlers",)
+#: The roles whose options are also read outside the folder of their operation.
+SHARED_OPTIONS = ("backup", "bring_nodes_back", "move_data", "rotate_unlock_key", "swarm", "verify_backup")
 
 
 def metadata(description: str) -> str:
@@ -126,6 +128,14 @@ def with_table(path: Path, rows: str) -> str:
     return text[: found.start()] + rows + text[found.end() :]
 
 
+def options_file(role: str) -> Path | None:
+    """Return where the class with the options of a role belongs, or None if the role has no planner."""
+    if role in SHARED_OPTIONS:
+        return ROOT / f"plugins/plugin_utils/framework/planning/options/{role}.py"
+    folder = ROOT / "plugins/plugin_utils/operations" / role
+    return folder / "options.py" if (folder / "planner.py").exists() else None
+
+
 def main() -> int:
     """Write the files, or name those that are not up to date."""
     check, files = sys.argv[1:] == ["--check"], {}
@@ -137,11 +147,8 @@ def main() -> int:
         if role.name != "swarm":  # its defaults would apply only to those steps of a run that include it
             files[role / "defaults/main.yml"] = defaults(role.name, options)
         files[role / "README.md"] = with_table(role / "README.md", table(options))
-        if role.name == "swarm" or any((ROOT / "plugins/plugin_utils/operations").glob(f"{role.name}*")):
-            read = options if role.name == "swarm" else specs["main"]["options"]
-            files[ROOT / f"plugins/plugin_utils/framework/planning/options/{role.name}.py"] = options_source(
-                role.name, read
-            )
+        if path := options_file(role.name):
+            files[path] = options_source(role.name, options if role.name == "swarm" else specs["main"]["options"])
     page = ROOT / "docs/reference/engine_defects.md"
     files[page] = with_table(page, defects())
     page = ROOT / "docs/reference/removed_names.md"

@@ -14,7 +14,7 @@ TYPES = {"path": "str", "raw": "t.Any", "dict": "dict[str, t.Any]"}
 
 
 def options_source(role: str, options: dict[str, dict[str, Any]]) -> str:
-    """Return plugin_utils/framework/planning/options/ROLE.py. Only the site's variables keep their prefix. Planners never get secrets."""
+    """Return the class with the options of a role. Only the site's variables keep their prefix. Planners never get secrets."""
     prefix = "" if role == "swarm" else f"{role}_"
     fields = "".join(
         f"    {_field(name.removeprefix(prefix), option)}\n"

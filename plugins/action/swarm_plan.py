@@ -73,7 +73,7 @@ ONLY_HOSTS = "__swarm_only_hosts"
 _CONFIGURING_HOSTS = frozenset(
     "bootstrap bring_nodes_back move_manager recover_quorum rejoin_manager repair restore".split()
 )
-PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
+OPERATIONS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
 
 
 class ActionModule(ActionBase):
@@ -241,7 +241,7 @@ def _confirmation(operation: str, pinned: Json, commands: PrintedCommands) -> Ne
 
 def find_phase(operation: str, name: str) -> PlannerPhase:
     """Import the planner of an operation, and return one of its phases."""
-    module = importlib.import_module(f"{PLANS}.{operation}")
+    module = importlib.import_module(f"{OPERATIONS}.{operation}.planner")
     phases: dict[str, PlannerPhase] = module.PLANNER.phases
     if name not in phases:
         raise AnsibleActionFail(f"Could not plan {operation}: it has no phase {name}. Use one of {', '.join(phases)}.")

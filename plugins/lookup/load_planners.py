@@ -36,7 +36,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-_PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
+_OPERATIONS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
 #: The planners that a role uses besides its own, without entering their roles.
 _FURTHER_PLANNERS = {
     "maintain": ("health",),
@@ -52,5 +52,5 @@ class LookupModule(LookupBase):
         role = variables.get("ansible_role_name", "").rpartition(".")[2]
         for operation in (role, *_FURTHER_PLANNERS.get(role, ())):
             with contextlib.suppress(ModuleNotFoundError):  # not every role has one
-                importlib.import_module(f"{_PLANS}.{operation}")
+                importlib.import_module(f"{_OPERATIONS}.{operation}.planner")
         return [True]

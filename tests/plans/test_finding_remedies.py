@@ -32,7 +32,7 @@ def finding_codes() -> set[str]:
     """Return the codes in the role's tables, and those that the checks spell out."""
     tables = (COLLECTION / "roles/health/README.md").read_text().partition("## Findings")[2].partition("\n## ")[0]
     codes = set(re.findall(r"`(\w+)`", " ".join(re.findall(r"(?m)^\| (`.*?) \|", tables))))
-    for file in COLLECTION.glob("plugins/plugin_utils/operations/health/**/*.py"):
+    for file in COLLECTION.glob("plugins/plugin_utils/*/health/**/*.py"):
         for node in ast.walk(ast.parse(file.read_text())):
             if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "Finding":
                 codes.update(argument.value for argument in node.args[:1] if isinstance(argument, ast.Constant))

@@ -12,7 +12,7 @@ from cases import RED, replay_with_data, restore_with_data
 from interpreter import Run
 from test_plans import Site
 
-from ansible_collections.quorate.swarm.plugins.action.swarm_plan import PLANS
+from ansible_collections.quorate.swarm.plugins.action.swarm_plan import OPERATIONS
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.lost_swarm import DataPlan
 
 ENVIRONMENTS = {"db": {"PGDATA": "/data/pg"}, "queue": {}}
@@ -34,7 +34,7 @@ def test_the_plan_of_the_data_gets_them_if_it_needs_them(tmp_path, monkeypatch, 
         given.append(environments)
         return plan_data(*args, environments=environments, **options)
 
-    planner = importlib.import_module(f"{PLANS}.{playbook}")
+    planner = importlib.import_module(f"{OPERATIONS}.{playbook}.planner")
     monkeypatch.setattr(planner, "needs_service_environment", lambda point: is_needed)
     monkeypatch.setattr(DataPlan, "of", record)
     assert not Run(site.world, playbook, case.options).failures

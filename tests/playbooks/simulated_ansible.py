@@ -50,7 +50,7 @@ from simulated.system import PROGRAMS  # noqa: E402
 from simulated_modules import MODULES  # noqa: E402
 from simulated_swarm import Json, World  # noqa: E402
 
-from ansible_collections.quorate.swarm.plugins.action.swarm_plan import PLANS  # noqa: E402
+from ansible_collections.quorate.swarm.plugins.action.swarm_plan import OPERATIONS  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import checked_arguments  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings import specs  # noqa: E402
 from ansible_collections.quorate.swarm.tests.unit import quick_age  # noqa: E402
@@ -170,9 +170,11 @@ def preload() -> None:
     """Load what the process of each task would otherwise load again."""
     for name in ("command", "copy", "file", "find", "slurp", "stat"):
         importlib.import_module(f"ansible.modules.{name}")
-    for package in (MODULES_OF_COLLECTION, PLANS, f"{PLUGINS}.action", f"{PLUGINS}.lookup"):
+    for package in (MODULES_OF_COLLECTION, f"{PLUGINS}.action", f"{PLUGINS}.lookup"):
         for file in Path(importlib.import_module(package).__path__[0]).glob("[!_]*.py"):
             importlib.import_module(f"{package}.{file.stem}")
+    for file in Path(importlib.import_module(OPERATIONS).__path__[0]).glob("*/planner.py"):
+        importlib.import_module(f"{OPERATIONS}.{file.parent.name}.planner")
     for role in specs.ROLES.iterdir():
         for name in specs.options_of(role.name):
             specs.spec_of(name)

@@ -21,7 +21,7 @@ from ansible.plugins.callback import CallbackBase
 
 class CallbackModule(CallbackBase):
     def v2_playbook_on_stats(self, stats):
-        print("loaded:", *(name.rpartition(".")[2] for name in sys.modules if ".plugin_utils.operations." in name))
+        print("loaded:", *(name.split(".")[-2] for name in sys.modules if ".operations." in name and name.endswith(".planner")))
 """
 ROLE = "quorate.swarm.remove_points"
 

@@ -16,7 +16,7 @@ from quorate_lab import conda
 from quorate_lab.process import execute
 
 BUILD = Path(__file__).resolve().parents[2] / "build"
-TESTS = BUILD / "ansible_collections/quorate/swarm/tests/unit/plugins/module_utils/operations/data"
+TESTS = BUILD / "ansible_collections/quorate/swarm/tests/unit/plugins/module_utils/operations"
 #: Each has ten nights.
 SEEDS = 10
 
@@ -44,7 +44,11 @@ def test_a_hundred_nights_and_every_safeguard(disk, restic):
         "QUORATE_NIGHT_SEEDS": " ".join(f"{disk.name}-{restic}-{number}" for number in range(SEEDS)),
         "QUORATE_KILL_STEP": "1",
     }
-    files = ["test_backup_nights.py", "test_incremental_backup.py", "test_restore_in_place.py"]
+    files = [
+        "backup_data/test_backup_nights.py",
+        "backup_data/test_incremental_backup.py",
+        "restore_data/test_restore_in_place.py",
+    ]
     command = [
         sys.executable,
         "-m",

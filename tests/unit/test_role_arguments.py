@@ -69,7 +69,7 @@ def planners_of(role: str) -> str:
     return "".join(
         text
         for path, text in sources.items()
-        if path.match(f"plans/{role}.py") or f"/plugin_utils/{role}/" in str(path) or f".options.{role} import" in text
+        if f"/operations/{role}/" in str(path) or f"/swarm/{role}/" in str(path) or f".options.{role} import" in text
     )
 
 
@@ -241,15 +241,15 @@ def test_what_is_handed_over_has_one_name_that_no_role_reads(role: str) -> None:
 
 def plans_with_stats() -> set[str]:
     """The roles whose plan hands something over."""
-    plans = (COLLECTION / "plugins/plugin_utils/operations").glob("*.py")
-    return {path.stem for path in plans if re.search(r"\bstats ?=", path.read_text(encoding="utf-8"))}
+    plans = (COLLECTION / "plugins/plugin_utils/operations").glob("*/planner.py")
+    return {path.parent.name for path in plans if re.search(r"\bstats ?=", path.read_text(encoding="utf-8"))}
 
 
 @pytest.mark.parametrize("role", sorted(plans_with_stats()))
 def test_what_a_plan_hands_over_is_documented_and_the_run_fails_afterwards(role: str) -> None:
     """Ansible drops the statistics of a task that fails."""
     assert f"`quorate_{role}`" in (COLLECTION / "roles" / role / "README.md").read_text(encoding="utf-8")
-    plan = (COLLECTION / f"plugins/plugin_utils/operations/{role}.py").read_text(encoding="utf-8")
+    plan = (COLLECTION / f"plugins/plugin_utils/operations/{role}/planner.py").read_text(encoding="utf-8")
     files = [parse_yaml(path.read_text(encoding="utf-8")) for path in (COLLECTION / "roles").glob("*/tasks/*.yml")]
     blocks = [task["block"] for tasks in files for task in tasks_of(tasks) if "block" in task]
     reports = [

@@ -28,7 +28,6 @@ DESTRUCTIVE = (
     "module_utils/raft/editor/",
     "module_utils/transfer/",
     "module_utils/archive/places.py",
-    "module_utils/operations/backups/pruning.py",
     "module_utils/archive/restic.py",
     "module_utils/restic/restic_program.py",
     "module_utils/archive/retention.py",

@@ -21,7 +21,7 @@ from pathlib import Path
 from ansible import constants
 from ansible.plugins.callback import CallbackBase
 
-PLANS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
+OPERATIONS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
 #: Added to the first import of every module. Each host keeps its own bytecode, because its Python may be another version.
 PROLOGUE = b"""
 import gc, hashlib, marshal, os, sys, zipimport
@@ -72,5 +72,5 @@ class CallbackModule(CallbackBase):
         Path(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache").symlink_to(cache)
         zipfile.ZipFile = ZipWithPrologue
         with suppress(ModuleNotFoundError):  # otherwise every forked task imports the planner again
-            importlib.import_module(f"{PLANS}.{Path(playbook._file_name).stem}")
+            importlib.import_module(f"{OPERATIONS}.{Path(playbook._file_name).stem}.planner")
         gc.freeze()

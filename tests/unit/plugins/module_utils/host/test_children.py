@@ -18,8 +18,8 @@ UTILS = "ansible_collections.quorate.swarm.plugins.module_utils"
 @pytest.mark.parametrize(
     "start",
     [
-        f"from {UTILS}.archive.restic_program import ResticProgram; ResticProgram(os.environ, timeout=90).run(['restore'])",
-        f"from {UTILS}.data.programs import run_program; run_program(['restic'], attempted='', remedy='', timeout=90)",
+        f"from {UTILS}.restic.restic_program import ResticProgram; ResticProgram(os.environ, timeout=90).run(['restore'])",
+        f"from {UTILS}.data.files.programs import run_program; run_program(['restic'], attempted='', remedy='', timeout=90)",
     ],
     ids=["restic", "other programs"],
 )

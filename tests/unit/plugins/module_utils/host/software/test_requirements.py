@@ -76,7 +76,7 @@ def test_a_failure_of_pip_keeps_the_old_environment(libraries):
 
 def test_the_environment_is_activated_before_any_library_is_imported():
     importers = 0
-    for path in Path(requirements.__file__).parents[1].rglob("*.py"):
+    for path in Path(requirements.__file__).parents[2].rglob("*.py"):
         above, *below = re.split(r"(?m)^ +(?:from|import) (?:docker|cryptography|nacl)\b", path.read_text("utf-8"))
         if below:
             importers += 1

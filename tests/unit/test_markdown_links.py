@@ -124,6 +124,7 @@ def test_architecture_names_existing_paths() -> None:
         ".",
         "plugins",
         "plugins/plugin_utils",
+        "plugins/plugin_utils/framework",
         "plugins/plugin_utils/stores/points",
         "plugins/module_utils",
         "plugins/module_utils/operations",

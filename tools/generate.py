@@ -29,9 +29,7 @@ ROOT = Path(__file__).parent.parent
 WRITTEN = "--- # written from meta/argument_specs.yml by make generate\n"
 HEAD = "| variable | default | meaning |\n| --- | --- | --- |\n"
 REMOVED_HEAD = "| variables | replacement |\n| --- | --- |\n"
-DEFECTS_HEAD = (
-    "| name | severity | engines | what happens, and what to do | source |\n| --- | --- | --- | --- | --- |\n"
-)
+DEFECTS_HEAD = "| name | severity | engines | what happens | source |\n| --- | --- | --- | --- | --- |\n"
 #: Markup of Ansible's documentation: O(name=value), V(value), M(name), RV(name) and the like.
 MARKUP = re.compile(r"\b(?:O|V|C|M|P|RV|E)\((?:[\w.]+#\w+:)?(?:main:)?((?:[^()]|\([^()]*\))*?)(?:#\w+)?\)")
 #: These are read without Settings.get(), so a default would hide the value in the defaults of the user's own role.
@@ -96,7 +94,7 @@ def defects() -> str:
             f"< {fixed}" if first == "0" else f"≥ {first} < {fixed}".removesuffix(" < ")
             for first, fixed in defect.versions
         )
-        text = f"{defect.consequence[0].upper()}{defect.consequence[1:]}. {defect.remedy}."
+        text = f"{defect.consequence[0].upper()}{defect.consequence[1:]}."
         rows += f"| `{defect.id}` | {defect.severity} | {versions} | {text} | [{defect.seen}]({defect.source}) |\n"
     return DEFECTS_HEAD + rows
 

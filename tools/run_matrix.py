@@ -85,15 +85,8 @@ and combinations of versions. The other scenarios run on Engine 26.1 by default.
 
 ## Engine 29
 
-Debian has no package of Engine 29, so the tests imitate its image store and minimum API version on 28.5. The runs below passed once, during the
-development of release 1.3.0, with the lab's `--dockerd`: Engine 29.7.2 built from source, CLI 29.5.2, containerd 2.1.9 and the containerd image store.
-
-| swarm | runs |
-| --- | --- |
-| An autolocked manager and a worker | `prepare`, `rotate_unlock_key`, hot `backup`, `backup_data`, `verify_backup`, `health`, `restore_data`, `bring_back` |
-| The same, on blank hosts at other addresses | `restore`, `maintain` with reboots, `move_data`, `unlock`, `recover_quorum` with one of two managers lost |
-| One node, backed up on 26.1 | `restore` on 29.7.2 with [the printed settings](../runbooks/maintain.md#engine-29), also with Traefik 3.0; `backup_data` |
-| [A single server](../start/single_server.md) | all commands of that page |
+Debian has no package of Engine 29, so the tests imitate its image store and minimum API version on 28.5. Release 1.3.0 has passed once on 29.7.2, built from source, with the containerd image store:
+backups, `verify_backup`, `health`, `restore` (also from 26.1), `restore_data`, `bring_back`, `recover_quorum`, `rotate_unlock_key`, `unlock`, `move_data`, and `maintain` with reboots.
 
 Not run on Engine 29: later releases, Docker's own packages, an upgrade by `maintain`, mixed engines, the routing mesh, and the other playbooks.
 """

@@ -23,8 +23,7 @@ version = release = GALAXY["version"]
 
 sys.path.append(str(HERE / "docs/site"))
 extensions = ["myst_parser", "sphinx_antsibull_ext", "indexes"]
-#: The two pages only lead from paths that earlier releases have printed.
-exclude_patterns = ["docs/site", "docs/data_format.md", "docs/moving_data.md"]
+exclude_patterns = ["docs/site"]
 #: Generate the same heading anchors as GitHub.
 myst_heading_anchors = 3
 default_role = "any"

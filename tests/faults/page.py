@@ -21,10 +21,9 @@ TEMPLATE = """\
 # Fault injection
 
 Each case interrupts one operation with one fault at one step, on three real autolocked managers that receive writes
-([data backups](#data-backups) use one). `make faults` runs the cases and writes this page; `tests/results/faults.json` has each result and its commit.
+(`backup_data` uses one). `make faults` runs the cases and writes this page; `tests/results/faults.json` has each result and its commit.
 
-Measured on {dates} with Docker Engine {engines} and seed {seeds}. The last column says which release was tested. A case that was not
-run was added after that test.
+Measured on {dates} with Docker Engine {engines} and seed {seeds}. The last column says which release was tested.
 
 | Operation | Survived alone | Survived after a rerun | Failed | Not run | Release |
 | --- | --- | --- | --- | --- | --- |
@@ -36,20 +35,8 @@ escrowed keys unlock every manager, and no temporary state remains. A *rerun* is
 The faults are killed modules, engines and controllers, power cuts with and without unsynced data, dropped connections, partitions, full
 disks, clock jumps, a concurrent backup, a wrong key and a truncated archive. `tests/faults/injections.py` defines them.
 
-## Data backups
-
-`backup_data` stores one volume of a single manager in a directory of the controller, with `keep_last: 2`. Each run finds new data.
-
-| Point | State | Killed | Power failure, with loss of unsynced data |
-| --- | --- | --- | --- |
-| pause | Docker lists the container as paused | controller, module | node |
-| upload | a part of a pack has arrived | controller, module | node, controller |
-| forget | restic has deleted its first snapshot | controller, restic | controller |
-| prune | restic has deleted its first index file | controller, restic | controller |
-
-After each fault, Docker must list no paused container, and the two newest complete points must still exist. Plain restic restores every
-complete point, and `restore_data` the oldest, with the checksums that the test recorded. The next backup must succeed, apply retention,
-leave no lock, and pass `restic check --read-data`.
+`backup_data` is interrupted during the pause, the upload, and restic's `forget` and `prune`. Afterwards no container may be paused, every complete point must restore
+with the recorded checksums, and the next backup must succeed and pass `restic check --read-data`.
 
 ## Not covered
 

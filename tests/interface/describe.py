@@ -92,7 +92,7 @@ def _other_names(root):
     for group, members in yaml.safe_load((root / "meta/runtime.yml").read_text())["action_groups"].items():
         for member in members:
             yield f"group {group} member {member}", {}
-    for metric in re.findall(r"^\| `(quorate_\w+)", (root / "docs/integration/metrics.md").read_text(), re.MULTILINE):
+    for metric in re.findall(r"^[-|] `(quorate_\w+)", (root / "docs/integration/metrics.md").read_text(), re.MULTILINE):
         yield f"metric {metric}", {}
     for readme in root.glob("roles/*/README.md"):
         if f"`quorate_{readme.parent.name}`" in readme.read_text():

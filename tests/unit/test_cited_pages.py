@@ -67,8 +67,6 @@ def test_a_moved_page_or_renamed_section_is_detected(citation: str) -> None:
     "citation",
     [
         "docs/runbooks/controller_lost.md",
-        "docs/data_format.md",
-        "docs/moving_data.md",
         "docs/operations/moving_data.md",
         "docs/reference/recovery_point_format.md",
         "'Only one host' in docs/runbooks/repair.md",

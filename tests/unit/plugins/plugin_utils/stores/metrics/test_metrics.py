@@ -223,5 +223,7 @@ def test_what_is_documented_is_written(name: str) -> None:
     used = set(re.findall(r"\bquorate_swarm_([a-z_]+[a-z])\b", text)) - {"health"}
     assert used - set(HELP) == set()
     if name.endswith(".md"):
-        assert [help_text for help_text in HELP.values() if f"| {help_text} |" not in text] == []
+        explained = dict(re.findall(r"(?m)^- `quorate_swarm_(\w+)[^`]*`: (.*)", text))
+        assert explained
+        assert explained == {metric: HELP[metric] for metric in explained}
         assert used == set(HELP)

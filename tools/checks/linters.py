@@ -18,6 +18,8 @@ from checks.running import BUILD, HOME, VENV_BIN, Outcome, StepFailed, run
 
 ANSIBLE_TEST = VENV_BIN.parent / f"lib/python{PYTHON}/site-packages/ansible_test"
 NODE_CODE = ("plugins/modules/", "plugins/module_utils/")
+MANUAL = ("docs/**/*.md", "roles/*/README.md")
+MANUAL_WORDS = 62_000
 #: What pip and ansible-test say while they install the tools of a test; it would bury the findings.
 INSTALLATION = re.compile(
     r"( |Collecting |Processing |Installing |Successfully |Looking in |Using cached |Requirement already |Running sanity "
@@ -90,7 +92,11 @@ def changelog() -> Outcome:
 
 
 def documentation() -> Outcome:
-    """The documentation inside the plugins and roles: markup, links, options."""
+    """The length of the manual, and the documentation inside the plugins and roles: markup, links, options."""
+    pages = (page for pattern in MANUAL for page in ROOT.glob(pattern))
+    words = sum(len(page.read_text(encoding="utf-8").split()) for page in pages)
+    if words > MANUAL_WORDS:
+        raise StepFailed(f"docs/ and the role READMEs have {words:,} words. The limit is {MANUAL_WORDS:,}.\n")
     run("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--skip-rstcheck", ".", cwd=COPY)
     return Outcome()
 

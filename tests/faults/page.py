@@ -24,6 +24,7 @@ Each case interrupts one operation with one fault at one step, on three real aut
 (`backup_data` uses one). `make faults` runs the cases and writes this page; `tests/results/faults.json` has each result and its commit.
 
 Measured on {dates} with Docker Engine {engines} and seed {seeds}. The last column says which release was tested.
+A case that was not run was added after that test.
 
 | Operation | Survived alone | Survived after a rerun | Failed | Not run | Release |
 | --- | --- | --- | --- | --- | --- |

@@ -19,7 +19,7 @@ from test_plans import Site
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_verify import DataVerifyResult, TrialResult
-from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore import planner as restore
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore import report as restore_report
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.verification import evidence
 
 pytestmark = pytest.mark.slow
@@ -127,9 +127,9 @@ def test_the_verdict_of_a_restore_names_the_service_with_older_data(site, option
     for name in site.world.hosts:
         site.world.lose(name)
     verdicts = []
-    report = restore.report_older_data
+    report = restore_report.report_older_data
     monkeypatch.setattr(
-        restore, "report_older_data", lambda plan, older: (report(plan, older), verdicts.extend(plan.verdict))
+        restore_report, "report_older_data", lambda plan, older: (report(plan, older), verdicts.extend(plan.verdict))
     )
     run = Run(site.world, "restore", {**options, "swarm_recovery_point": "latest", "restore_confirmed": True})
     assert not run.failures and data_of(site)["m1"]["queue-1"] == "monday"

@@ -241,7 +241,7 @@ def test_what_is_handed_over_has_one_name_that_no_role_reads(role: str) -> None:
 
 def plans_with_stats() -> set[str]:
     """The roles whose plan hands something over."""
-    plans = (COLLECTION / "plugins/plugin_utils/operations").glob("*/planner.py")
+    plans = (COLLECTION / "plugins/plugin_utils/operations").glob("*/*.py")
     return {path.parent.name for path in plans if re.search(r"\bstats ?=", path.read_text(encoding="utf-8"))}
 
 

@@ -47,7 +47,7 @@ def a_doubtful_node_is_removed(user, words):
     assert hostnames(user) == ["m1", "w1"]
 
 
-@remedy("plugin_utils/operations/restore/description.py", "To keep the archived ones")
+@remedy("plugin_utils/operations/restore/checks.py", "To keep the archived ones")
 def the_join_tokens_are_kept(user, words):
     plan = user.run("restore", **lose_manager(user))
     restored = user.add_options(plan, plan.after(words))

@@ -26,6 +26,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored
 from remedies.data_site import back_up, changed_facts, changed_service, manifests, newest_sources, verifier, with_data
 from remedies.listing import no_remedy, remedy, tested_by
 
+REPORT = "plugin_utils/operations/backup_data/report.py"
 PLAN = "plugin_utils/operations/backup_data/planner.py"
 SELECTION = "plugin_utils/stores/points/sources/selection.py"
 SETTINGS = "plugin_utils/stores/points/sources/settings.py"
@@ -44,7 +45,7 @@ tested_by(
     SELECTION,
     "docker volume rm",
 )
-no_remedy("a line of the report of a first backup", PLAN, "Created a new repository")
+no_remedy("a line of the report of a first backup", REPORT, "Created a new repository")
 no_remedy(
     "the command only shows the task's error",
     "plugin_utils/operations/backup_data/pause_victims.py",
@@ -108,8 +109,8 @@ def corrected(file, words, **mistake):
     remedy(file, words)(wrong_variable)
 
 
-corrected(PLAN, "in backup_data_give_up matches nothing", backup_data_give_up="service/typo")
-corrected(PLAN, "in swarm_data_services is not a service", swarm_data_services={"typo": {}})
+corrected(REPORT, "in backup_data_give_up matches nothing", backup_data_give_up="service/typo")
+corrected(REPORT, "in swarm_data_services is not a service", swarm_data_services={"typo": {}})
 corrected(PLAN, "backup_data_kept_copy_days is", backup_data_kept_copy_days=0)
 corrected(SETTINGS, "of swarm_data_services", swarm_data_services={"queue": "live"})
 corrected(SETTINGS, "Correct its labels", swarm_data_services={"queue": {"method": "freeze"}})

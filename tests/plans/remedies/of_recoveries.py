@@ -21,7 +21,8 @@ RESTORE = "plugin_utils/operations/restore/planner.py"
 RECOVER = "plugin_utils/operations/recover_quorum/planner.py"
 BRING_BACK = "plugin_utils/operations/bring_nodes_back/planner.py"
 COMPARISON = "plugin_utils/operations/restore/comparison.py"
-DESCRIPTION = "plugin_utils/operations/restore/description.py"
+RESTORE_CHECKS = "plugin_utils/operations/restore/checks.py"
+RESTORE_REPORT = "plugin_utils/operations/restore/report.py"
 REPLACEMENTS = "plugin_utils/operations/restore/replacements.py"
 REPORT = "plugin_utils/swarm/recovery/rejoin_report.py"
 MANAGERS = ("m1", "m2", "m3")
@@ -286,8 +287,8 @@ def a_locked_manager_is_unlocked_for_the_plan(user, words):
     assert "m2 already runs this swarm" in user.run("restore", **source).output
 
 
-@remedy(DESCRIPTION, "run after the restore")
-@remedy(DESCRIPTION, "set up an escrow")
+@remedy(RESTORE_CHECKS, "run after the restore")
+@remedy(RESTORE_CHECKS, "set up an escrow")
 def the_trust_is_renewed_after_a_restore_without_an_escrow(user, words):
     source = archived(user, key=KEY)
     user.inventory["swarm_unlock_keys"] = [KEY]
@@ -310,7 +311,7 @@ def the_key_is_rotated_after_a_restore_without_an_escrow(user, words):
     assert user.world.swarms[RED]["key"] != KEY
 
 
-@remedy(DESCRIPTION, "To keep the key, add")
+@remedy(RESTORE, "To keep the key, add")
 def the_key_is_kept(user, words):
     source = archived(user, key=KEY)
     user.inventory.update(swarm_unlock_keys=[KEY], swarm_escrow_file=str(user.controller / "escrow.yml"))
@@ -347,10 +348,10 @@ no_remedy("a line of a plan", RECOVER, "recover_quorum_bring_back is false")
 no_remedy("a line of a plan or a report", RESTORE, "wait for swarm_expect", "would not keep the new one")
 no_remedy("a warning in a plan", REPLACEMENTS, "the backup has no node for")
 no_remedy("a line of a plan", COMPARISON, "Changes since then will be kept", "DISCARDS all changes since")
+no_remedy("a line of a plan", RESTORE_CHECKS, "(restore_at: {})")
 no_remedy(
-    "a line of a plan or a report",
-    DESCRIPTION,
-    "(restore_at: {})",
+    "a line of a report",
+    RESTORE_REPORT,
     "If you repeat this restore",
     "store the unlock key before a manager restarts",
 )

@@ -10,7 +10,7 @@ import functools
 import posixpath
 import typing as t
 
-from ....module_utils.engine.services.storage import LocalData, rendered
+from ....module_utils.engine.services.storage import rendered
 from ....module_utils.host.id_ranges import id_range_of
 from ....module_utils.results.archive_fetch import FetchedArchive
 from ....module_utils.results.backup import BackupResult
@@ -43,7 +43,6 @@ from .images import wanted_images
 from .mount_routes import mount_routes
 from .optional_copies import optional_copies, with_optional
 from .options import BackupDataOptions
-from .room import shares_of
 from .service_needs import needs_of
 from .suspects import Suspects
 
@@ -58,15 +57,20 @@ class NewPoint:
     """
 
     def __init__(self, play: Play, swarm: Swarm, created: str) -> None:
-        self._play = play.for_hosts(swarm.infos)
+        self.play = play.for_hosts(swarm.infos)
         self._created = created
         self.id = point_id(created)
         self.manager = str(swarm.host)
         self.cluster_id = swarm.cluster_id
-        self.shared = self._play.shared
-        self._swarm = SwarmData(self._play, swarm)
+        self.shared = self.play.shared
+        self._swarm = SwarmData(self.play, swarm)
         self.selection = DataSelection(self._swarm, self.shared)
         self.images = wanted_images(self.selection, Selector.parse(self.shared.swarm_data_images, "swarm_data_images"))
+        with_data = {*self.selection.groups, *(item.node.id for item in self.selection.optional)}
+        #: The IDs of the nodes that have something to store.
+        self.busy_nodes = [
+            node_id for node_id in self._swarm.facts if node_id in with_data or self.images.read_from(node_id)
+        ]
 
     @functools.cached_property
     def comparison(self) -> LedgerComparison:
@@ -76,19 +80,19 @@ class NewPoint:
     @property
     def ledger(self) -> Ledger:
         """The ledger of the previous point."""
-        return self._opened.ledgers[self.cluster_id] if self._opened else Ledger()
+        return self.opened.ledgers[self.cluster_id] if self.opened else Ledger()
 
     @functools.cached_property
-    def _opened(self) -> OpenedRepository | None:
-        return self._play.outcome("opened", OpenedRepository, self.manager).value
+    def opened(self) -> OpenedRepository | None:
+        return self.play.outcome("opened", OpenedRepository, self.manager).value
 
     @property
     def give_up(self) -> list[Selector]:
-        return Selector.parse(self._play.options_for(BackupDataOptions).give_up, "backup_data_give_up")
+        return Selector.parse(self.play.options_for(BackupDataOptions).give_up, "backup_data_give_up")
 
     @property
     def _days(self) -> int:
-        return self._play.options_for(BackupDataOptions).kept_copy_days
+        return self.play.options_for(BackupDataOptions).kept_copy_days
 
     @property
     def selects_nothing(self) -> bool:
@@ -100,12 +104,6 @@ class NewPoint:
         has_work = self.selection.optional or any(map(self._has_required_work, self._swarm.facts))
         return not (has_work or failures or may_find_data or self.selection.has_selected_mounts)
 
-    @property
-    def busy_nodes(self) -> list[str]:
-        """The IDs of the nodes that have something to store."""
-        with_data = {*self.selection.groups, *(item.node.id for item in self.selection.optional)}
-        return [node_id for node_id in self._swarm.facts if node_id in with_data or self.images.read_from(node_id)]
-
     def images_from(self, node_id: str) -> list[str]:
         return [image.id for image in self.images.read_from(node_id) if not image.is_optional]
 
@@ -115,52 +113,13 @@ class NewPoint:
 
     @functools.cached_property
     def images_without_room(self) -> dict[str, str]:
-        if self._opened is None or self._opened.free is None:
+        if self.opened is None or self.opened.free is None:
             return {}
-        return self.images.without_room(self._opened.free, self._opened.images.get(self.cluster_id, []))
-
-    @property
-    def hosts_sharing_room(self) -> list[str]:
-        """The hosts that measure their new data first, because together they could fill a repository directory."""
-        hosts = sorted(
-            {self._swarm.hosts[node_id] for node_id, dummy in self.unasked_new_data if node_id in self._swarm.facts}
-        )
-        return hosts if len(hosts) > 1 and self._opened and self._opened.free is not None else []
-
-    def room_of(self, node_id: str) -> int | None:
-        """Return the bytes of new data that a node may store. None if the free space of the repository is unknown."""
-        free = self._opened.free if self._opened else None
-        return self._shares.get(self._swarm.hosts[node_id], free)
-
-    @functools.cached_property
-    def _shares(self) -> dict[str, int]:
-        if not self._play.has_result("measured") or self._opened is None or self._opened.free is None:
-            return {}
-        results = {
-            host: self._play.outcome("measured", DataBackupResult, host).value for host in self.hosts_sharing_room
-        }
-        return shares_of(self._opened.free, {host: result.new_sizes for host, result in results.items() if result})
-
-    @functools.cached_property
-    def unasked_new_data(self) -> set[tuple[str, LocalData]]:
-        """The keys of the items that no point has, and that the user has not named. They are stored only if they fit."""
-        known = {data.lineage for data in self.ledger.data}
-        new = (item for item in self.selection.wanted if self.comparison.lineages[item.key] not in known)
-        return {item.key for item in new if not self.selection.is_named(item)}
+        return self.images.without_room(self.opened.free, self.opened.images.get(self.cluster_id, []))
 
     def store_of(self, node_id: str) -> str:
         """The store of a node's host. The repository must have been opened."""
-        return (self._opened.stores if self._opened else {}).get(self._swarm.hosts[node_id], SHARED_STORE)
-
-    @property
-    def uploading_hosts(self) -> list[str]:
-        """The hosts that have something to store, or may find something."""
-        return sorted({*(self._swarm.hosts[node_id] for node_id in self.busy_nodes), *self.selection.searches})
-
-    def earlier_images(self, node_id: str) -> dict[str, str]:
-        """The previous point's snapshots of the images of a node, by ID. Another node may have another platform."""
-        images = self._opened.images.get(self.cluster_id, []) if self._opened else []
-        return {image.id: image.snapshot for image in images if image.node_ids[0] == node_id}
+        return (self.opened.stores if self.opened else {}).get(self._swarm.hosts[node_id], SHARED_STORE)
 
     def image_notes(self) -> list[str]:
         """The warnings about images that are not saved."""
@@ -169,7 +128,7 @@ class NewPoint:
             host = self._swarm.hosts[node_id]
             stored = {image.id for image in result.images}
             for image in self.extra_images_from(node_id):
-                cause = result.skipped_images.get(image.id) or self._play.outcome("saved", object, host).cause
+                cause = result.skipped_images.get(image.id) or self.play.outcome("saved", object, host).cause
                 if cause and image.id not in stored:
                     notes.append(f"The image of {', '.join(image.services)} was not saved from {host}. {cause}")
         return notes
@@ -178,7 +137,7 @@ class NewPoint:
     def results(self) -> dict[str, DataBackupResult]:
         """What each busy node has stored, even if it failed afterwards."""
         outcomes = {
-            node_id: self._play.outcome("saved", object, self._swarm.hosts[node_id]) for node_id in self.busy_nodes
+            node_id: self.play.outcome("saved", object, self._swarm.hosts[node_id]) for node_id in self.busy_nodes
         }
         return {node_id: outcome.read_as(DataBackupResult) for node_id, outcome in outcomes.items()}
 
@@ -234,7 +193,7 @@ class NewPoint:
                 self.shared.swarm_accepted_findings,
             ),
         )
-        review = self._opened.reviews.get(self.cluster_id, Review()) if self._opened else Review()
+        review = self.opened.reviews.get(self.cluster_id, Review()) if self.opened else Review()
         point = Suspects(self.selection, self.comparison, review).marked(point, self.give_up, self._days)
         return with_optional(point, optional, self.ledger, self.selection, self._days)
 
@@ -244,8 +203,8 @@ class NewPoint:
                 yield node_id, setup
 
     def _archive(self) -> tuple[PointArchive | None, list[str]]:
-        made = self._play.outcome("archived", BackupResult, self.manager)
-        fetched = self._play.outcome("fetched", FetchedArchive, self.manager)
+        made = self.play.outcome("archived", BackupResult, self.manager)
+        fetched = self.play.outcome("fetched", FetchedArchive, self.manager)
         if made.value is None or fetched.value is None:
             return None, [f"{self.manager}: {made.cause or fetched.cause or 'the raft archive was not made'}."]
         if (made.value.checksum or "") != fetched.value.checksum:
@@ -305,7 +264,7 @@ class NewPoint:
         """The failures of the nodes that had only optional paths and images. They leave the point complete."""
         for node_id in dict.fromkeys(item.node.id for item in self.selection.optional):
             host = self._swarm.hosts[node_id]
-            cause = self._play.outcome("saved", object, host).cause
+            cause = self.play.outcome("saved", object, host).cause
             if cause and not self._has_required_work(node_id):
                 yield f"The read-only bind mounts of {host} were left out: {cause}"
 
@@ -318,10 +277,10 @@ class NewPoint:
             settled = {image.id for image in images if node_id in image.node_ids}
             settled.update(self.results[node_id].unsavable_images)
             missing += [f"image {image_id[:19]}" for image_id in self.images_from(node_id) if image_id not in settled]
-            cause = self._play.outcome("saved", object, host).cause
+            cause = self.play.outcome("saved", object, host).cause
             if cause.startswith(_NO_RESULT):
                 cause = f"its module was killed or has crashed ({cause}). See the journal of {host}, and run again"
-            if cause or (missing and not self._play.check):
+            if cause or (missing and not self.play.check):
                 lacking = f"{', '.join(missing)} of {host} is missing" if missing else host
                 yield f"{lacking}: {cause or 'the host did not answer'}."
 

@@ -1,26 +1,19 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The work of each node for a new recovery point: as options of swarm_data_backup, and in words. Pure."""
+"""Turn a new recovery point into the options of swarm_data_backup for each node. Pure."""
 
 from __future__ import annotations
 
-import collections
 import dataclasses
+import functools
 import typing as t
 
 from ....module_utils.engine.services.storage import LocalData
-from ....module_utils.listing import counted, size_text
-from ...framework.planning.lines import Row, detail, with_brief
+from ....module_utils.results.data_backup import DataBackupResult
 from ...stores.points.point.data_snapshots import DATA_TAG, SEALING_TAG
-from ...stores.points.point.manifest import Copy, Point, excluding, tags_of
+from ...stores.points.point.manifest import tags_of
 from .new_point import NewPoint
-
-_METHODS = {"pause": "paused copy", "dump": "dump", "live": "LIVE copy, which may be inconsistent"}
-_BRIEF_METHODS = {"pause": "paused", "dump": "dumped", "live": "LIVE"}
-_READ_ONLY = "read-only"
-#: With more copies than this, the brief report has one row for the ordinary copies of each node.
-_MOST_ROWS = 8
 
 
 @dataclasses.dataclass(frozen=True)
@@ -72,14 +65,65 @@ class NodeBackupStep:
     store: str
 
 
+class Room:
+    """The space that the nodes of a swarm may use for data that the user has not named."""
+
+    def __init__(self, point: NewPoint) -> None:
+        self._point = point
+        self._swarm = point.selection.swarm
+        self._free = point.opened.free if point.opened else None
+
+    @functools.cached_property
+    def unasked_new_data(self) -> set[tuple[str, LocalData]]:
+        """The keys of the items that no point has, and that the user has not named. They are stored only if they fit."""
+        known = {data.lineage for data in self._point.ledger.data}
+        new = (item for item in self._point.selection.wanted if self._point.comparison.lineages[item.key] not in known)
+        return {item.key for item in new if not self._point.selection.is_named(item)}
+
+    @property
+    def hosts_sharing_room(self) -> list[str]:
+        """The hosts that measure their new data first, because together they could fill a repository directory."""
+        hosts = sorted(
+            {self._swarm.hosts[node_id] for node_id, dummy in self.unasked_new_data if node_id in self._swarm.facts}
+        )
+        return hosts if len(hosts) > 1 and self._free is not None else []
+
+    def of_node(self, node_id: str) -> int | None:
+        """Return the bytes of new data that a node may store. None if the free space of the repository is unknown."""
+        return self._shares.get(self._swarm.hosts[node_id], self._free)
+
+    @functools.cached_property
+    def _shares(self) -> dict[str, int]:
+        if not self._point.play.has_result("measured") or self._free is None:
+            return {}
+        results = {
+            host: self._point.play.outcome("measured", DataBackupResult, host).value for host in self.hosts_sharing_room
+        }
+        return _shares_of(self._free, {host: result.new_sizes for host, result in results.items() if result})
+
+
+def _shares_of(free: int, sizes: t.Mapping[str, t.Sequence[int]]) -> dict[str, int]:
+    """Return the bytes that each host may add, given the sizes of its new data. Smaller data goes first.
+
+    What is left is divided equally, because the data may grow before it is stored.
+    """
+    shares = dict.fromkeys(sizes, 0)
+    for size, host in sorted((size, host) for host, own in sizes.items() for size in own):
+        if size <= free:
+            shares[host] += size
+            free -= size
+    return {host: share + free // len(shares) for host, share in shares.items()}
+
+
 def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
     """The options of swarm_data_backup, by host."""
     swarm = point.selection.swarm
+    room = Room(point)
     steps = {}
     tags = [DATA_TAG, SEALING_TAG, *tags_of(point.cluster_id, point.id)]
     for node_id in point.busy_nodes:
         host = swarm.hosts[node_id]
-        groups = list(_group_steps(point, node_id))
+        groups = list(_group_steps(point, room, node_id))
         images = point.images_from(node_id)
         required = (image for image in point.images.read_from(node_id) if not image.is_optional)
         optional = [image.id for image in required if point.images.selected.isdisjoint(image.services)]
@@ -92,10 +136,16 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
             optional,
             _optional_paths(point, node_id),
             extra,
-            point.earlier_images(node_id),
+            _earlier_images(point, node_id),
             point.store_of(node_id),
         )
     return steps
+
+
+def _earlier_images(point: NewPoint, node_id: str) -> dict[str, str]:
+    """The previous point's snapshots of the images of a node, by ID. Another node may have another platform."""
+    images = point.opened.images.get(point.cluster_id, []) if point.opened else []
+    return {image.id: image.snapshot for image in images if image.node_ids[0] == node_id}
 
 
 def _optional_paths(point: NewPoint, node_id: str) -> list[OptionalPathStep]:
@@ -103,13 +153,13 @@ def _optional_paths(point: NewPoint, node_id: str) -> list[OptionalPathStep]:
     return [OptionalPathStep(item.data.source, point.selection.excludes[item.key]) for item in items]
 
 
-def _group_steps(point: NewPoint, node_id: str) -> t.Iterator[GroupStep]:
+def _group_steps(point: NewPoint, room: Room, node_id: str) -> t.Iterator[GroupStep]:
     for group in point.selection.groups.get(node_id, ()):
-        data = [_data_step(point, node_id, member) for member in group.data]
+        data = [_data_step(point, room, node_id, member) for member in group.data]
         yield GroupStep(group.method, data, group.task, group.dump, group.targets, group.fallback)
 
 
-def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
+def _data_step(point: NewPoint, room: Room, node_id: str, data: LocalData) -> DataStep:
     key = node_id, data
     is_network = bool(point.selection.swarm.remote_of(*key))
     return DataStep(
@@ -120,95 +170,5 @@ def _data_step(point: NewPoint, node_id: str, data: LocalData) -> DataStep:
         chosen_for=point.comparison.chosen.get(key, []),
         excludes=point.selection.excludes[key],
         network=is_network,
-        room=point.room_of(node_id) if key in point.unasked_new_data else None,
+        room=room.of_node(node_id) if key in room.unasked_new_data else None,
     )
-
-
-def plan_lines(point: NewPoint) -> t.Iterator[str]:
-    """Describe the planned backup in check mode. A real run lists the data once, in its report."""
-    hosts = point.selection.swarm.hosts
-    for node_id in point.busy_nodes:
-        for group in point.selection.groups.get(node_id, []):
-            host = hosts[node_id]
-            names = ", ".join(map(str, group.data))
-            method = _METHODS[group.method]
-            row = {"NODE": host, "METHOD": method, "WILL BACK UP": names}
-            yield with_brief(f"{host}: will back up {names} ({method})", row)
-            for data in group.data:
-                if patterns := point.selection.excludes[node_id, data]:
-                    yield f"{hosts[node_id]}: will exclude {', '.join(patterns)} from {data}"
-    for item in point.selection.optional:
-        row = {"NODE": hosts[item.node.id], "METHOD": _READ_ONLY, "WILL BACK UP": str(item.data)}
-        yield with_brief(f"{hosts[item.node.id]}: will back up {item.data} ({_READ_ONLY})", row)
-    for host, paths in point.selection.searches.items():
-        yield f"{host}: will look for {', '.join(paths)}, and back up what it finds"
-
-
-def image_plan_lines(point: NewPoint) -> t.Iterator[str]:
-    """Name the images to save in check mode. They depend on the free space, so the repository must have been opened."""
-    hosts = point.selection.swarm.hosts
-    for image in point.images.images.values():
-        if image.id not in point.images_without_room:
-            yield f"{hosts[image.node_ids[0]]}: will save the image of {', '.join(image.services)}"
-
-
-def copy_lines(point: Point, is_unpaused: t.Callable[[Copy], bool]) -> list[str]:
-    """A line for each copy. One with a remark, such as SUSPECT, always has its own row in the brief report."""
-    lines = []
-    by_node = collections.defaultdict(list)
-    for copy in point.copies:
-        by_node[copy.node_id].append(copy)
-    for node_id, copies in by_node.items():
-        ordinary = [copy for copy in copies if not _remarks(point, copy)] if len(point.copies) > _MOST_ROWS else []
-        for copy in copies:
-            line = copy_line(point, copy, is_unpaused=is_unpaused(copy))
-            if len(ordinary) < 2 or _remarks(point, copy):
-                size = size_text(copy.size)
-                method = _method(point, copy, is_unpaused(copy))
-                lines.append(with_brief(line, _row(point.hostname(node_id), str(copy.data), size, method)))
-            elif copy is ordinary[0]:
-                lines.append(with_brief(line, _shared_row(point.hostname(node_id), ordinary, is_unpaused)))
-            else:
-                lines.append(detail(line))
-    return lines
-
-
-def _row(node: str, data: str, size: str, method: str) -> Row:
-    return {"NODE": node, "DATA": data, "SIZE": size, "METHOD": method}
-
-
-def _shared_row(node: str, copies: t.Sequence[Copy], is_unpaused: t.Callable[[Copy], bool]) -> Row:
-    kinds = collections.Counter(copy.kind for copy in copies)
-    methods = collections.Counter(
-        "without a pause" if copy.is_optional or is_unpaused(copy) else _BRIEF_METHODS[copy.method] for copy in copies
-    )
-    method = ", ".join(f"{count} {name}" for name, count in methods.items())
-    if partial := sum(bool(copy.excludes) for copy in copies):
-        method += f"; {partial} with excluded paths"
-    sizes = {copy.snapshot: copy.size for copy in copies}  # the volumes of one dump share a snapshot
-    data = ", ".join(counted(count, kind) for kind, count in kinds.items())
-    return _row(node, data, size_text(sum(sizes.values())), method)
-
-
-def copy_line(point: Point, copy: Copy, *, is_unpaused: bool = False) -> str:
-    return f"{point.describe(copy)}: {size_text(copy.size)}, {_method(point, copy, is_unpaused)}"
-
-
-def _method(point: Point, copy: Copy, is_unpaused: bool) -> str:
-    method = "consistent without a pause" if is_unpaused else _METHODS[copy.method]
-    return (_READ_ONLY if copy.is_optional else method) + excluding(copy.excludes) + _remarks(point, copy)
-
-
-def _remarks(point: Point, copy: Copy) -> str:
-    line = ""
-    if copy.is_network:
-        line += "; network storage, read once for all nodes"
-        if copy.method == "pause":
-            line += ". Only the containers on that node were paused"
-    if point.is_of_earlier_run(copy):
-        line += "; from an earlier run"
-    elif point.is_stale(copy):
-        line += "; STALE: it is not the current data of any task"
-    if copy.suspect:
-        line += f"; SUSPECT: {copy.suspect}"
-    return line

@@ -12,10 +12,9 @@ from ....module_utils.listing import abridged, counted
 from ...framework.planning.lines import detail, prefixed
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan
-from ...stores.archives.restore_needs import password_line
 from ...stores.points.access.repositories import COPIES
 from ...stores.points.results import CopiedPoints, CopyOutcome, RepositorySummary
-from .reminders import Reminder, is_sheet_line
+from .reminders import is_sheet_line
 
 _IDS_SHOWN = 8
 
@@ -63,13 +62,3 @@ def _lines(copy: CopyOutcome, *, check: bool) -> t.Iterator[str]:
     if copy.removed:
         yield f"Removed older recovery points: {', '.join(copy.removed)}"
     yield from (line for line in copy.lines if not is_sheet_line(line))
-
-
-def copy_reminders(outcome: Outcome[CopiedPoints], *, is_routine: bool) -> t.Iterator[Reminder]:
-    """A secondary repository that lacked only the new point was part of the previous backup, which printed these."""
-    for copy in outcome.value.copies if outcome.value else ():
-        is_known = is_routine and not copy.is_created and len(copy.copied) == 1
-        for line in filter(is_sheet_line, copy.lines):
-            yield Reminder(f"copy {copy.place.label}: {line}", is_known)
-        if not copy.problems:
-            yield Reminder(password_line(copy.place), is_known)

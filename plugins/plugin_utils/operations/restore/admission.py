@@ -19,6 +19,11 @@ from ...framework.planning.lines import detail, warning
 from ...framework.planning.machines import machine_of
 from ...framework.planning.plan import Play
 from ...stores.points.point.manifest import PointNode
+from ...stores.points.restore.lost_swarm import chosen_point
+from .model import (
+    ArchiveComparison,
+    RestorePlan,
+)
 from .options import RestoreOptions
 
 _ALL = "all"
@@ -199,3 +204,18 @@ def _short(name: str) -> str:
 
 def _listed(nodes: t.Iterable[StoredNode]) -> str:
     return ", ".join(f"{node.hostname or node.id} ({node.address or 'no address'})" for node in nodes)
+
+
+def add_admission(restore: RestorePlan, play: Play, comparison: ArchiveComparison, checked: RestoreResult) -> None:
+    """Decide which nodes of the archive are removed, or lose their certificate."""
+    chosen = chosen_point(play)
+    admission = Admission(
+        play, checked, comparison.successors, comparison.left_out, chosen.point.nodes if chosen else ()
+    )
+    standings = admission.decide()
+    for node in checked.nodes:
+        if standings[node.id] is Standing.REMOVED:
+            restore.removed_nodes[node.id] = node.hostname or node.id
+        elif standings[node.id] is Standing.REPLACED:
+            restore.replaced_nodes.append(node.id)
+    restore.lines += admission.lines(standings)

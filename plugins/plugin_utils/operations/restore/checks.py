@@ -9,17 +9,21 @@ import dataclasses
 import typing as t
 
 from ....module_utils.errors import Refused
+from ....module_utils.moment import age_text, moment
+from ....module_utils.results.manifest import Manifest
 from ....module_utils.results.restore import ArchivedSwarm, RestoreFailure, RestoreResult
-from ...framework.planning.lines import condensed, detail
+from ...framework.planning.host_info import HostInfos
+from ...framework.planning.lines import condensed, detail, warning
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Play
 from ...framework.planning.swarms import LEADERLESS
 from ...swarm.recovery import fencing
 from ...swarm.recovery.engine_starts import running_managers
+from ...swarm.recovery.gossip import MAY_RESTART
 from ...swarm.recovery.host_plan import host_rows
 from ...swarm.recovery.joins import Role, describe_joins
-from . import description
 from .model import Restoration, RestorePlan
+from .options import RestoreOptions
 
 _LOST = "restore_lost_managers"
 
@@ -57,7 +61,7 @@ class RestoreChecks:
         host = self.restoration.host
         manifest = self.restoration.archive.manifest
         restore.cluster_id = checked.cluster_id
-        restore.trust = description.trust_warnings(self.play, manifest, checked)
+        restore.trust = _trust_warnings(self.play, manifest, checked)
         hosts = [
             f"verified as stopped or outside this swarm: {', '.join(fence.stopped) or 'none'}",
             f"declared lost: {', '.join(fence.lost) or 'none'}",
@@ -66,13 +70,13 @@ class RestoreChecks:
         restore.lines += [
             *condensed(hosts, *host_rows(self.play, host, checked.cluster_id, fence, joins)),
             *fence.reminders(),
-            *map(detail, description.worker_restarts(checked, self.play.latest("swarm_workers_group"))),
+            *map(detail, _worker_restarts(checked, self.play.latest("swarm_workers_group"))),
             *(checked.point.summary if checked.point else ()),
             *checked.impact,
-            *description.token_lines(self.play),
-            *(restore.trust or [description.trust_notice(self.play, manifest)]),
+            *_token_lines(self.play),
+            *(restore.trust or [_trust_notice(self.play, manifest)]),
         ]
-        restore.intent = description.intent(self.restoration, checked, self.play.everybody()[host].state, self.play.now)
+        restore.intent = _intent(self.restoration, checked, self.play.everybody()[host].state, self.play.now)
 
     def _was_restored(self, cluster_id: str, state: str | None) -> bool:
         """Whether an earlier run has restored a host that was locked, or has no quorum yet.
@@ -120,3 +124,78 @@ class RestoreChecks:
     def _not_fenced(self, swarm: ArchivedSwarm, fence: fencing.Fence) -> Refused:
         cause = "another manager may be alive, which would cause a split brain and lose writes. Nothing was changed"
         return Refused(f"restore swarm {swarm.cluster_id}", f"{cause}.\n{fence.refusal(self.play, _LOST)}")
+
+
+def _trust_warnings(play: Play, manifest: Manifest | None, restored: RestoreResult) -> list[str]:
+    """Warn about revoked credentials that are valid again, from a result of swarm_restore and the hosts before the restore."""
+    archived_ca = manifest.cluster.root_ca_sha256 if manifest else None
+    with_other_ca = [
+        host
+        for host, info in play.infos.items()
+        if info.cluster_id == restored.cluster_id and info.state_directory.root_ca_sha256 not in (None, archived_ca)
+    ]
+    if archived_ca and with_other_ca:
+        revoked = f"a revoked root CA (another one was found on {', '.join(with_other_ca)})"
+        means = "its key or a certificate of it"
+    elif restored.revoked_join_tokens:
+        revoked = " and ".join(f"a revoked {role} join token" for role in restored.revoked_join_tokens)
+        means = "such a token"
+    else:
+        return []
+    remedy = _renewal(play, manifest)
+    return [warning(f"the archive brings back {revoked}. Whoever has {means} can join, so {remedy}")]
+
+
+def _worker_restarts(checked: RestoreResult, workers: HostInfos) -> list[str]:
+    """Say why the engines of surviving workers may restart."""
+    if not any(info.cluster_id == checked.cluster_id for info in workers.values()):
+        return []
+    moved = ["Surviving workers may need an engine restart to learn that address."] if checked.moved_from else []
+    return [*moved, MAY_RESTART]
+
+
+def _token_lines(play: Play) -> list[str]:
+    """Announce the new join tokens."""
+    if not play.options_for(RestoreOptions).rotate_join_tokens:
+        return []
+    return ["Will replace both join tokens. To keep the archived ones, add -e restore_rotate_join_tokens=false"]
+
+
+def _trust_notice(play: Play, manifest: Manifest | None) -> str:
+    """Mention the archived credentials that stay valid, where nothing shows whether they were revoked."""
+    kept = "root CA stays" if play.options_for(RestoreOptions).rotate_join_tokens else "root CA and join tokens stay"
+    return f"The archived {kept} valid. If a key or a manager may be compromised, {_renewal(play, manifest)}"
+
+
+def _renewal(play: Play, manifest: Manifest | None) -> str:
+    """Say how to rotate the root CA and the join tokens. That also rotates an unlock key, which needs an escrow."""
+    needs_escrow = manifest is not None and manifest.autolock and not play.has_escrow
+    first = "set up an escrow (swarm_escrow_file), and " if needs_escrow else ""
+    return f"{first}run after the restore: ansible-playbook quorate.swarm.renew_trust -e renew_trust_older_than=0"
+
+
+def _intent(restoration: Restoration, checked: RestoreResult, host_state: str, now: float) -> str:
+    """Say what applying the archive will do."""
+    options = restoration.options
+    created = checked.manifest.created
+    when = f"at {created}{_age(created, now)}" if created else "when the archive was made"
+    if checked.point:
+        when = f"at raft log entry {checked.point.index} (restore_at: {options.at})"
+    steps = [
+        f"The restore will make {restoration.host} the first manager of swarm {checked.cluster_id} as it was {when}"
+    ]
+    if host_state != "inactive":
+        steps.append("set its present swarm state aside")
+    if checked.moved_from:
+        steps.append(f"change the manager's address from {checked.moved_from} to {checked.address}")
+    if not options.join:
+        steps.append("join no further host")
+    *first, last = steps
+    return f"{', '.join(first)}, and {last}." if first else f"{last}."
+
+
+def _age(created: str, now: float) -> str:
+    try:
+        return f" ({age_text(now - moment(created))} ago)"
+    except ValueError:  # a restore does not depend on this field of the manifest
+        return ""

@@ -15,11 +15,17 @@ from ....module_utils.state.origin_record import StateOrigin
 from ....module_utils.yaml_text import as_options
 from ...framework.planning import other_swarm
 from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.planning.lines import warning
+from ...framework.planning.lines import detail, warning, with_brief
+from ...framework.planning.plan import Play
 from ...framework.planning.swarms import LEADERLESS
+from ...framework.settings.module_options import with_variable_names
+from ...stores.points.restore.lost_swarm import chosen_point
 from ...stores.points.results import ChosenPoint
 from ...swarm.nodes.manager_addresses import kind_of, recorded_address
-from .model import ArchiveComparison, Restoration
+from .engines import add_engines
+from .model import ArchiveComparison, Restoration, RestoreRequest
+from .replacements import add_replacements
+from .source import exact_options
 
 #: Fields of a service that a restore changes itself, to keep tasks on their nodes.
 _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
@@ -27,7 +33,49 @@ _PLACEMENT_FIELDS = ("constraints", "platforms", "force_update", "order")
 _OWN_LABELS = "labels.quorate.swarm."
 
 
-def refuse_own_swarm(restoration: Restoration, cluster_id: str, infos: HostInfos) -> None:
+def compare_with_hosts(play: Play, restoration: Restoration) -> ArchiveComparison:
+    """Compare the archive with the hosts: what they run, which nodes they replace, and their engines."""
+    infos = play.everybody()
+    host = restoration.host
+    archive = restoration.archive
+    manifest = restoration.archive.manifest
+    if archive.error == "wrong_key" or (play.required("begin", RestoreRequest).read_specs and not archive.good):
+        return ArchiveComparison(failures=[with_variable_names(archive.problem or "", "restore")])
+    if manifest is None:
+        return ArchiveComparison()
+    cluster = manifest.cluster.id
+    _refuse_own_swarm(restoration, cluster, infos)
+    comparison = ArchiveComparison(cluster_id=cluster, lines=[_archive_line(play, restoration.archive_name, cluster)])
+    comparison.pinned = exact_options(play)
+    chosen = chosen_point(play)
+    if chosen and not (chosen.is_exact or play.shared.swarm_archive_cluster_id or restoration.options.replace_state):
+        comparison.lines += _check_earlier_swarms(host, chosen, infos)
+    add_replacements(comparison, play, restoration, manifest)
+    add_engines(comparison, infos, host, manifest, chosen)
+    comparison.lost_nodes = _lost_nodes(infos, manifest, comparison.successors)
+    if restoration.options.replace_state:
+        comparison.lines += _repetition_warnings(restoration, manifest, infos[host])
+    else:
+        if fetched := play.outcome("archive_taken", FetchedArchive).value:
+            comparison.failures += _ambiguous_latest(host, fetched, infos)
+        _add_host_state(
+            comparison,
+            restoration,
+            manifest,
+            infos[host],
+            inventory_address=play.address_of(host),
+            needs_confirmation=play.needs_confirmation,
+        )
+    return comparison
+
+
+def _archive_line(play: Play, name: str, cluster_id: str) -> str:
+    """Name the archive. If the run has chosen it, an earlier line has named it or its recovery point."""
+    line = f"Archive {name} of swarm {cluster_id}"
+    return with_brief(line, f"Archive: {name}") if name == play.shared.swarm_archive else detail(line)
+
+
+def _refuse_own_swarm(restoration: Restoration, cluster_id: str, infos: HostInfos) -> None:
     """Raise Refused if the host has founded another swarm than the archived one, unless that may be replaced."""
     host = restoration.host
     info = infos[host]
@@ -43,7 +91,7 @@ def refuse_own_swarm(restoration: Restoration, cluster_id: str, infos: HostInfos
         raise Refused(f"restore swarm {cluster_id}", other_swarm.describe(host, info), remedy)
 
 
-def check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> list[str]:
+def _check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> list[str]:
     """Warn of the lost swarms that the user may mean, if the point is of a swarm that the host has founded since.
 
     Raises:
@@ -73,7 +121,7 @@ def check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> li
     return lines
 
 
-def ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> list[str]:
+def _ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> list[str]:
     """Return a failure if the latest archive is of a swarm that the host has founded, and a lost one may be meant.
 
     The name of an archive does not show whether the host was in that swarm, so the host is not told to leave its own.
@@ -101,7 +149,7 @@ def _is_running(cluster_id: str, infos: HostInfos) -> bool:
     return any(info.state == "manager" and info.cluster_id == cluster_id for info in infos.values())
 
 
-def add_host_state(
+def _add_host_state(
     comparison: ArchiveComparison,
     restoration: Restoration,
     manifest: Manifest,
@@ -139,7 +187,7 @@ def _requested_origin(restoration: Restoration, manifest: Manifest) -> StateOrig
     return StateOrigin(manifest.node.id, manifest.created, manifest.raft.last_index, str(restoration.options.at or ""))
 
 
-def repetition_warnings(restoration: Restoration, manifest: Manifest, info: HostInfo) -> t.Iterator[str]:
+def _repetition_warnings(restoration: Restoration, manifest: Manifest, info: HostInfo) -> t.Iterator[str]:
     """Warn if restore_replace_state would replace the result of this very restore."""
     origin = info.state_directory.origin
     if origin and origin == _requested_origin(restoration, manifest):
@@ -174,7 +222,7 @@ def _address_failures(host: str, info: HostInfo, inventory_address: str) -> list
     ]
 
 
-def lost_nodes(infos: HostInfos, manifest: Manifest, successors: t.Mapping[str, list[str]]) -> list[str]:
+def _lost_nodes(infos: HostInfos, manifest: Manifest, successors: t.Mapping[str, list[str]]) -> list[str]:
     """The archived nodes whose ID no host has, and whose successor or host of the same name is in no swarm."""
     fresh = {host: info for host, info in infos.items() if info.state == "inactive"}
     names = {info.hostname for info in fresh.values()}

@@ -11,11 +11,16 @@ import typing as t
 from ....module_utils.engine.model import version_tuple
 from ....module_utils.results.manifest import Manifest
 from ...framework.planning.host_info import HostInfos
+from ...framework.planning.lines import warning
 from ...stores.points.point.manifest import Point
-from ...swarm.nodes.engine_changes import EngineChange, presumed_setup
+from ...stores.points.results import ChosenPoint
+from ...swarm.nodes.engine_changes import EngineChange, engine_warnings, presumed_setup
+from .model import (
+    ArchiveComparison,
+)
 
 
-def engine_changes(
+def _engine_changes(
     infos: HostInfos, successors: t.Mapping[str, t.Sequence[str]], manifest: Manifest, point: Point | None
 ) -> t.Iterator[EngineChange]:
     """Pair each running engine with those of the nodes that its host replaces.
@@ -35,7 +40,7 @@ def engine_changes(
                 yield EngineChange(host, node_id, presumed_setup(manifest.engine.version), new)
 
 
-def version_lines(changes: t.Iterable[EngineChange]) -> list[str]:
+def _version_lines(changes: t.Iterable[EngineChange]) -> list[str]:
     """Name the hosts that have another engine version or image store."""
     hosts = collections.defaultdict(set)
     for change in changes:
@@ -47,3 +52,15 @@ def version_lines(changes: t.Iterable[EngineChange]) -> list[str]:
         if parts:
             hosts[", ".join(parts)].add(change.host)
     return [f"{', '.join(sorted(names))}: {text}" for text, names in hosts.items()]
+
+
+def add_engines(
+    comparison: ArchiveComparison, infos: HostInfos, host: str, manifest: Manifest, chosen: ChosenPoint | None
+) -> None:
+    """Compare the engines. Without a map of nodes, each new host is compared with the archived manager."""
+    point = chosen.point if chosen else None
+    new_hosts = [name for name, info in infos.items() if name == host or info.state == "inactive"]
+    successors = comparison.successors or {name: [manifest.node.id] for name in new_hosts}
+    changes = list(_engine_changes(infos, successors, manifest, point))
+    comparison.engine_warnings = engine_warnings(changes, point.engine_uses if point else None)
+    comparison.lines += [*_version_lines(changes), *map(warning, comparison.engine_warnings)]

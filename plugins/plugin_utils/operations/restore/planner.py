@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The phases of restoring a lost swarm from an archive. The package recovery/restore has their parts."""
+"""The phases of restoring a lost swarm from an archive. The other files of this folder have their parts."""
 
 from __future__ import annotations
 
@@ -9,55 +9,43 @@ import os
 import typing as t
 
 from ....module_utils.archive.choice import ELSE_ANY
-from ....module_utils.encoding import Json
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
 from ....module_utils.parsing.lists import parse_list
 from ....module_utils.parsing.times import is_relative
-from ....module_utils.results.archive_fetch import FetchedArchive
-from ....module_utils.results.backup_info import ArchivedSpecs, BackupInfo
+from ....module_utils.results.backup_info import BackupInfo
 from ....module_utils.results.history import HistoryResult
-from ....module_utils.results.manifest import Manifest
 from ....module_utils.results.restore import CompletedRestore, RestoreResult
 from ....module_utils.results.steps import Step
 from ....module_utils.yaml_text import as_options
 from ...framework.planning import host_names
-from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.planning.lines import detail, warning, with_brief
+from ...framework.planning.host_info import HostInfo
+from ...framework.planning.lines import warning
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import Planner, Subject
 from ...framework.planning.swarms import describe_states, swarms_of, with_their_swarms
 from ...framework.planning.timeline import Phase, timeline
-from ...framework.settings.module_options import with_variable_names
 from ...stores.archives.archive_search import ArchiveSource
 from ...stores.points.restore.lost_swarm import DataPlan, DataRestored, chosen_point
-from ...stores.points.restore.restoring import report_older_data
 from ...stores.points.results import ChosenPoint
 from ...stores.points.sources.commands import needs_service_environment
 from ...swarm.applications import network
 from ...swarm.applications.check import Expected
 from ...swarm.applications.data import LEFT_DATA
-from ...swarm.applications.phases import ApplicationsPlan, add_application_check
+from ...swarm.applications.phases import add_application_check
 from ...swarm.health.queries import unmet_expectations
 from ...swarm.nodes import joining
-from ...swarm.nodes.engine_changes import engine_warnings
-from ...swarm.recovery import merged_nodes, parking
+from ...swarm.recovery import parking
+from ...swarm.recovery.gossip import MAY_RESTART
 from ...swarm.recovery.phases import previewed_changes, rejoin_phases
-from ...swarm.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED, final_view, report_rejoins
-from ...swarm.recovery.swarm_status import Baseline, object_names, recovery_verdict
-from . import description, replacements
-from .admission import Admission, Standing
+from ...swarm.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
+from . import replacements
+from .admission import add_admission
 from .checks import RestoreChecks
 from .comparison import (
-    add_host_state,
-    ambiguous_latest,
-    check_earlier_swarms,
+    compare_with_hosts,
     differences,
-    lost_nodes,
-    refuse_own_swarm,
-    repetition_warnings,
 )
-from .engines import engine_changes, version_lines
 from .late_data import LateData, first_services, needed_registries
 from .late_deployments import DeploymentsPlan, plan_deployments
 from .model import (
@@ -69,9 +57,9 @@ from .model import (
     RestoreReport,
     RestoreRequest,
     RestoreSource,
-    RestoreStats,
 )
 from .options import RestoreOptions
+from .report import report_restore
 from .source import archive_listings, choose_backup, exact_options, newer_archive_warning, unread_beside_point
 
 
@@ -241,94 +229,7 @@ def _restoration(play: Play) -> Restoration:
 )
 def compare(play: Play) -> ArchiveComparison:
     """Check whether the host already is the archived manager, so that there is nothing to restore."""
-    restoration = _restoration(play)
-    infos = play.everybody()
-    host = restoration.host
-    archive = restoration.archive
-    manifest = restoration.archive.manifest
-    if archive.error == "wrong_key" or (play.required("begin", RestoreRequest).read_specs and not archive.good):
-        return ArchiveComparison(failures=[with_variable_names(archive.problem or "", "restore")])
-    if manifest is None:
-        return ArchiveComparison()
-    cluster = manifest.cluster.id
-    refuse_own_swarm(restoration, cluster, infos)
-    comparison = ArchiveComparison(cluster_id=cluster, lines=[_archive_line(play, restoration.archive_name, cluster)])
-    comparison.pinned = exact_options(play)
-    chosen = chosen_point(play)
-    if chosen and not (chosen.is_exact or play.shared.swarm_archive_cluster_id or restoration.options.replace_state):
-        comparison.lines += check_earlier_swarms(host, chosen, infos)
-    _add_replacements(comparison, play, restoration, manifest)
-    _add_engines(comparison, infos, host, manifest, chosen)
-    comparison.lost_nodes = lost_nodes(infos, manifest, comparison.successors)
-    if restoration.options.replace_state:
-        comparison.lines += repetition_warnings(restoration, manifest, infos[host])
-    else:
-        if fetched := play.outcome("archive_taken", FetchedArchive).value:
-            comparison.failures += ambiguous_latest(host, fetched, infos)
-        add_host_state(
-            comparison,
-            restoration,
-            manifest,
-            infos[host],
-            inventory_address=play.address_of(host),
-            needs_confirmation=play.needs_confirmation,
-        )
-    return comparison
-
-
-def _archive_line(play: Play, name: str, cluster_id: str) -> str:
-    """Name the archive. If the run has chosen it, an earlier line has named it or its recovery point."""
-    line = f"Archive {name} of swarm {cluster_id}"
-    return with_brief(line, f"Archive: {name}") if name == play.shared.swarm_archive else detail(line)
-
-
-def _add_replacements(comparison: ArchiveComparison, play: Play, restoration: Restoration, manifest: Manifest) -> None:
-    """Decide which hosts replace lost nodes, and which data they get."""
-    chosen = chosen_point(play)
-    comparison.joins = replacements.expected_joins(play, restoration.host, manifest)
-    comparison.strangers = replacements.stranger_warnings(
-        play, restoration.host, manifest, chosen.point if chosen else None
-    )
-    if not chosen and not restoration.options.nodes:
-        comparison.namesake = replacements.find_namesake(play, restoration.host, manifest)
-        return
-    succession = replacements.succession_of(play, restoration.host, manifest, chosen.point if chosen else None)
-    comparison.successors = succession.replaced_by()
-    comparison.left_out = sorted(succession.given.difference(succession.hosts))
-    comparison.hostnames = succession.renamed()
-    comparison.lines += succession.lines()
-    specs = restoration.archive.specs
-    if specs:
-        _add_merged_nodes(comparison, play, specs)
-    if chosen:
-        node_ids = {host: info.node_id for host, info in play.infos.items() if info.cluster_id == manifest.cluster.id}
-        node_ids[restoration.host] = manifest.node.id
-        environments = specs.data_environments if specs else None
-        comparison.data = DataPlan.of(play, chosen, succession, node_ids, environments=environments)
-        comparison.storage = [
-            comparison.data.added_to(host, storage) for host, storage in parking.storage_of(play.infos).items()
-        ]
-
-
-def _add_engines(
-    comparison: ArchiveComparison, infos: HostInfos, host: str, manifest: Manifest, chosen: ChosenPoint | None
-) -> None:
-    """Compare the engines. Without a map of nodes, each new host is compared with the archived manager."""
-    point = chosen.point if chosen else None
-    new_hosts = [name for name, info in infos.items() if name == host or info.state == "inactive"]
-    successors = comparison.successors or {name: [manifest.node.id] for name in new_hosts}
-    changes = list(engine_changes(infos, successors, manifest, point))
-    comparison.engine_warnings = engine_warnings(changes, point.engine_uses if point else None)
-    comparison.lines += [*version_lines(changes), *map(warning, comparison.engine_warnings)]
-
-
-def _add_merged_nodes(comparison: ArchiveComparison, play: Play, specs: ArchivedSpecs) -> None:
-    """Give a host that replaces several nodes the labels of all. Raises Refused if they conflict."""
-    for host, node_ids in comparison.successors.items():
-        settings = merged_nodes.settings_for(play, host, (node for node in specs.nodes if node.id in node_ids))
-        if settings:
-            comparison.merged[host] = settings
-            comparison.lines.append(merged_nodes.describe(host, settings))
+    return compare_with_hosts(play, _restoration(play))
 
 
 @PLANNER.phase(
@@ -375,18 +276,18 @@ def plan(play: Play) -> RestorePlan:
             checks.add_refusal(restore, checked)
         else:
             checks.add_restore(restore, checked.value, comparison.joins)
-            _add_admission(restore, play, comparison, checked.value)
+            add_admission(restore, play, comparison, checked.value)
             if checked.value.point and is_relative(restoration.options.at):
                 restore.pinned["restore_at"] = checked.value.point.index
             restore.restore = not play.check
             guarded_mounts = checked.value.guarded_mounts
             restore.through = "" if play.check else restoration.host
     if not restore.intent and not restore.failures and play.needs_confirmation:
-        description.add_completion(restore, restoration.host, previewed_changes(play))
+        _add_completion(restore, restoration.host, previewed_changes(play))
     if not restore.failures:
         restore.lines += comparison.strangers
     if restore.rotate and not restore.failures:
-        restore.lines.append(description.rotation_line(applies_archive=comparison.verify))
+        restore.lines.append(_rotation_line(applies_archive=comparison.verify))
     if restore.pinned and play.command:  # a choice of content confirms this plan
         play.command += f" {as_options(restore.pinned)}"
     restore.check_point = restore.tidy and bool(restoration.options.at)
@@ -408,19 +309,23 @@ def plan(play: Play) -> RestorePlan:
     return restore
 
 
-def _add_admission(restore: RestorePlan, play: Play, comparison: ArchiveComparison, checked: RestoreResult) -> None:
-    """Decide which nodes of the archive are removed, or lose their certificate."""
-    chosen = chosen_point(play)
-    admission = Admission(
-        play, checked, comparison.successors, comparison.left_out, chosen.point.nodes if chosen else ()
+def _add_completion(restore: RestorePlan, host: str, changes: t.Sequence[str]) -> None:
+    """Describe the steps that remain for a swarm that already runs on the host."""
+    restore.lines += changes
+    restore.intent = (
+        f"The run will keep the state of {host}, and complete the restore of swarm {restore.cluster_id}: remove "
+        "the leftovers of an interrupted run, bring missing nodes back, and start the services that it has parked or stopped. "
+        f"{MAY_RESTART}"
     )
-    standings = admission.decide()
-    for node in checked.nodes:
-        if standings[node.id] is Standing.REMOVED:
-            restore.removed_nodes[node.id] = node.hostname or node.id
-        elif standings[node.id] is Standing.REPLACED:
-            restore.replaced_nodes.append(node.id)
-    restore.lines += admission.lines(standings)
+
+
+def _rotation_line(*, applies_archive: bool) -> str:
+    """Announce the rotation with which the run ends."""
+    condition = "" if applies_archive else " if it is still that of the archive"
+    return (
+        f"Will rotate the unlock key{condition}, so you must save the escrow again. "
+        "To keep the key, add -e restore_rotate_unlock_key=false"
+    )
 
 
 def _other_keys(play: Play) -> list[str]:
@@ -570,80 +475,7 @@ add_application_check(
 )
 def report(play: Play) -> RestoreReport:
     """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
-    restore = play.required("plan", RestorePlan)
-    result = play.outcome("result", CompletedRestore).value
-    restoration = _restoration(play)
-    baseline = _baseline(restoration, result, final_view(play))
-    rejoins = report_rejoins(play, baseline, restoration.options.lost_managers)
-    lines = rejoins.lines
-    failures = rejoins.failures
-    failures += _expectation_failures(play.host_infos("expected"), play.shared.swarm_expect)
-    comparison = play.outcome("compare", ArchiveComparison).value
-    data = comparison.data.outcome(play) if comparison and not play.check else DataRestored()
-    failures += data.problems
-    if restore.late.steps:
-        failures += play.required("late_outcome", DataRestored).problems
-    if result:
-        lines.append(detail(f"Restored {restoration.archive_name} of swarm {restore.cluster_id}"))
-        lines += result.point.summary if result.point else []
-        lines += restore.trust
-    lines += description.caveats(restoration, restore)
-    if comparison and result:  # the check of the applications cannot see a proxy that runs, but routes nothing
-        lines += map(warning, comparison.engine_warnings)
-    if comparison and restoration.options.join and not play.check:
-        failures += replacements.unstarted(play, comparison.data)
-    checked = play.outcome("applications", ApplicationsPlan).value
-    stats = RestoreStats(
-        good=not failures and not (checked and checked.failures),
-        parked=parking.still_parked(play),
-        restored=result is not None,
-        cluster_id=restore.cluster_id,
-        host=restoration.host,
-        archive=restoration.archive_name,
-        point=result.point if result else None,
-        recovery_point=play.required("begin", RestoreRequest).recovery_point or None,
-    )
-    rotates = bool(restore.rotate) and not failures and not play.check
-    summary = RestoreReport(lines=lines, failures=failures, stats=stats, rotate=rotates)
-    if not play.check:
-        source = f"recovery point {stats.recovery_point}" if stats.recovery_point else "its archive"
-        outcome = description.outcome(
-            source,
-            applied_archive=result is not None,
-            was_restored=comparison is not None and comparison.is_restored,
-            restored_data=restore.restore_data,
-        )
-        services = checked.summaries.get(stats.cluster_id, "") if checked else ""
-        view = final_view(play)
-        summary.verdict = recovery_verdict(stats.cluster_id, outcome, view, is_good=stats.good, services=services)
-        summary.verdict += description.revocation_verdict(restoration, restore) if result else ()
-        description.add_unrotated_key(summary, play, restoration)
-        restored = (play.outcome(name, DataRestored).value for name in ("data_outcome", "late_outcome"))
-        report_older_data(summary, {name: text for part in restored if part for name, text in part.older.items()})
-        data.report_kept(summary)
-        summary.closing_warnings += [warning(restore.newer_archive)] if restore.newer_archive else []
-    return summary
-
-
-def _baseline(restoration: Restoration, result: CompletedRestore | None, view: HostInfo) -> Baseline:
-    """What the report compares the swarm with. The manifest describes the end of the archive's log, not restore_at."""
-    manifest = restoration.archive.manifest
-    if manifest is None:
-        return Baseline()
-    archived = Baseline.of(manifest.inventory)
-    if not restoration.options.at:
-        return archived
-    # swarm_restore has verified its inventory against the point in time. If it did not run, resume() has compared the swarm.
-    return Baseline(object_names(result.inventory if result else view.facts), archived.nodes)
-
-
-def _expectation_failures(infos: HostInfos, expectations: list[Json]) -> list[str]:
-    seen = next((info for info in infos.values() if not info.is_silent), None)
-    unmet = unmet_expectations(seen.raw, expectations) if seen else []
-    if not unmet:
-        return []
-    messages = "; ".join(expectation["message"] for expectation in unmet)
-    return [f"The swarm is restored, but it is not as expected: {messages}"]
+    return report_restore(play, _restoration(play))
 
 
 @PLANNER.phase(

@@ -10,15 +10,18 @@ import typing as t
 from ....module_utils.errors import Refused
 from ....module_utils.results.backup_info import ArchivedSpecs
 from ....module_utils.results.manifest import Manifest
-from ....module_utils.results.unpark import UnparkResult
 from ....module_utils.yaml_text import as_options
 from ...framework.planning.lines import warning
 from ...framework.planning.own_groups import groups_remedy
 from ...framework.planning.plan import Play
 from ...stores.points.choice.succession import Succession
 from ...stores.points.point.manifest import Point, PointNode
-from ...stores.points.restore.lost_swarm import DataPlan, DataRestored
-from ...swarm.recovery import joins
+from ...stores.points.restore.lost_swarm import DataPlan, chosen_point
+from ...swarm.recovery import joins, merged_nodes, parking
+from .model import (
+    ArchiveComparison,
+    Restoration,
+)
 from .options import RestoreOptions
 
 
@@ -75,27 +78,27 @@ def _identity_refusal(host: str, namesake: str, manifest: Manifest) -> Refused:
     return Refused("restore a swarm", cause, remedy)
 
 
-def find_namesake(play: Play, host: str, manifest: Manifest) -> str:
+def _find_namesake(play: Play, host: str, manifest: Manifest) -> str:
     """Return the host with the name of the archived manager; empty if there is none, or it is `host`."""
     namesake = _matched(play, nodes_of(manifest), manifest.cluster.id, host).hosts.get(manifest.node.id, "")
     return "" if namesake == host else namesake
 
 
-def expected_joins(play: Play, host: str, manifest: Manifest) -> dict[str, joins.Role]:
+def _expected_joins(play: Play, host: str, manifest: Manifest) -> dict[str, joins.Role]:
     """Return the hosts that will join the restored manager on `host`, each with its role."""
     if not play.options_for(RestoreOptions).join:
         return {}
     return joins.expected_joins(play, host, manifest.cluster.id, {node.id for node in manifest.inventory.nodes})
 
 
-def stranger_warnings(play: Play, host: str, manifest: Manifest, point: Point | None) -> list[str]:
+def _stranger_warnings(play: Play, host: str, manifest: Manifest, point: Point | None) -> list[str]:
     """Warn of the hosts that will join although they are in no swarm, and replace no node."""
     nodes = {node.id: node for node in (*nodes_of(manifest), *(point.nodes if point else ()))}
     own = {host, *_matched(play, list(nodes.values()), manifest.cluster.id, host).hosts.values()}
     hostnames = {node.hostname for node in nodes.values()}
     own.update(name for name in play.delegates if play.infos[name].hostname in hostnames)
     own.update(name for name, info in play.infos.items() if info.cluster_id == manifest.cluster.id)
-    strangers = [name for name in expected_joins(play, host, manifest) if name not in own]
+    strangers = [name for name in _expected_joins(play, host, manifest) if name not in own]
     if not strangers:
         return []
     return [
@@ -117,16 +120,36 @@ def check_identity(play: Play, host: str, namesake: str, manifest: Manifest, spe
     return warning(f"{refusal.cause}. {refusal.remedy}")
 
 
-def unstarted(play: Play, data: DataPlan) -> list[str]:
-    """A failure for each service that stays parked although the restore has brought data of it, or had none to bring."""
-    result = play.outcome("unparked", UnparkResult).value
-    restored = {(steps.hostname, name) for steps in data.hosts.values() for name in steps.origins}
-    held_back = (play.outcome("data_outcome", DataRestored).value or DataRestored()).held_back
-    waiting = [task for task in result.waiting if f"service/{task.service}" not in held_back] if result else []
-    failures = []
-    for task in waiting:
-        if any((task.node, name) in restored for name in task.data):
-            failures.append(f"{task.service}.{task.slot} has not started on its restored data, see above.")
-        elif task.service in data.dependent:
-            failures.append(f"{task.service}.{task.slot} has not started, because its storage is missing, see above.")
-    return failures
+def add_replacements(comparison: ArchiveComparison, play: Play, restoration: Restoration, manifest: Manifest) -> None:
+    """Decide which hosts replace lost nodes, and which data they get."""
+    chosen = chosen_point(play)
+    comparison.joins = _expected_joins(play, restoration.host, manifest)
+    comparison.strangers = _stranger_warnings(play, restoration.host, manifest, chosen.point if chosen else None)
+    if not chosen and not restoration.options.nodes:
+        comparison.namesake = _find_namesake(play, restoration.host, manifest)
+        return
+    succession = succession_of(play, restoration.host, manifest, chosen.point if chosen else None)
+    comparison.successors = succession.replaced_by()
+    comparison.left_out = sorted(succession.given.difference(succession.hosts))
+    comparison.hostnames = succession.renamed()
+    comparison.lines += succession.lines()
+    specs = restoration.archive.specs
+    if specs:
+        _add_merged_nodes(comparison, play, specs)
+    if chosen:
+        node_ids = {host: info.node_id for host, info in play.infos.items() if info.cluster_id == manifest.cluster.id}
+        node_ids[restoration.host] = manifest.node.id
+        environments = specs.data_environments if specs else None
+        comparison.data = DataPlan.of(play, chosen, succession, node_ids, environments=environments)
+        comparison.storage = [
+            comparison.data.added_to(host, storage) for host, storage in parking.storage_of(play.infos).items()
+        ]
+
+
+def _add_merged_nodes(comparison: ArchiveComparison, play: Play, specs: ArchivedSpecs) -> None:
+    """Give a host that replaces several nodes the labels of all. Raises Refused if they conflict."""
+    for host, node_ids in comparison.successors.items():
+        settings = merged_nodes.settings_for(play, host, (node for node in specs.nodes if node.id in node_ids))
+        if settings:
+            comparison.merged[host] = settings
+            comparison.lines.append(merged_nodes.describe(host, settings))

@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.node_steps import copy_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.copy_lines import copy_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.suspects import (
     RESTORING,
     suspect_warnings,

@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore import replacements
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore.report import unstarted
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.lost_swarm import DataPlan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.restoring import HostSteps
 from ansible_collections.quorate.swarm.tests.unit import hosts
@@ -63,5 +64,5 @@ def test_identity_and_name_of_the_archived_manager_are_not_split():
 def test_a_task_that_stays_parked_on_restored_data_is_a_failure():
     waiting = [{"service": name, "slot": 1, "node": "w1", "data": [f"volume {name}"]} for name in ("db", "cache")]
     data = DataPlan({"w7": HostSteps(origins={"volume db": ""}, hostname="w1")})
-    found = replacements.unstarted(play({}, task_results={"unparked": {"m1": {"waiting": waiting}}}), data)
+    found = unstarted(play({}, task_results={"unparked": {"m1": {"waiting": waiting}}}), data)
     assert found == ["db.1 has not started on its restored data, see above."]

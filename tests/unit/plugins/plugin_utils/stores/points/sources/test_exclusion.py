@@ -9,7 +9,7 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import StandaloneWriter
-from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.node_steps import copy_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.copy_lines import copy_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice.target import RestoreTarget
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.restoring import describe, host_steps
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources.selection import DataSelection

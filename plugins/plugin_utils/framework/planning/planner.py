@@ -65,7 +65,7 @@ class PlannerPhase:
 
 
 class Planner:
-    """The phases of one operation, by name. Each module in plans/ has one, called PLANNER.
+    """The phases of one operation, by name. Each planner.py in operations/ has one, called PLANNER.
 
     Args:
         settings: The entry points of the role swarm whose variables all phases need, besides main.

@@ -83,9 +83,7 @@ CLAIMS = (
     ),
     Claim("The same, beside a playbook", "whole_backup", "playbook", "beside a playbook"),
     Claim("`backup`, cold, 18 MB of raft log, CPU", "used_swarm", "18 MB of log", "^backup, this"),
-    Claim("The same without `crc32c`", "used_swarm", "18 MB of log", "^backup, without"),
     Claim("`health`, 18 MB of raft log, CPU", "used_swarm", "18 MB of log", "^health, this"),
-    Claim("The same without `crc32c`", "used_swarm", "18 MB of log", "^health, without"),
     Claim("`health`, a full log segment, CPU", "used_swarm", "a full segment", "^health, this"),
     Claim("`health` with a repository, CPU", "small_volumes", THIS_BUILD, "^health"),
     Claim("`backup_data`, 2 small volumes, CPU", "small_volumes", THIS_BUILD, "^backup_data, 2 "),
@@ -95,8 +93,7 @@ CLAIMS = (
     Claim("`backup`, 300 swarms", "many_swarms", "playbook", "^300 "),
     Claim("`backup`, memory, 500 MB", "memory", "500 MB"),
     Claim("Archive verification, 500 MB", "verification", "level raft", "^500 MB"),
-    Claim("Raft store with `crc32c`", "raft_store", "every record, with crc32c", "^300 .* snapshot"),
-    Claim("Raft store without `crc32c`", "raft_store", "every record, without crc32c", "^300 .* snapshot"),
+    Claim("Raft store", "raft_store", "every record", "^300 .* snapshot"),
     Claim(
         "`restore`, three managers lost",
         "recovery",
@@ -273,12 +270,12 @@ METHODS = {
     "whole_backup": "Three managers, nearly empty. Baselines: a script with the same stop, copy and start, and a playbook "
     "that runs `tar` while the engine is stopped, and verifies nothing.",
     "used_swarm": "Controller and modules, with three autolocked managers, a worker and three services. The log has entries of "
-    "1.7 kB: about 10,500 in 18 MB, and 37,000 in a full segment. `crc32c` is installed unless stated otherwise.",
+    "1.7 kB: about 10,500 in 18 MB, and 37,000 in a full segment.",
     "small_volumes": "The same swarm with volumes of at most 400 kB on the worker, and a directory with a generated password on "
     "the controller. The backups are not the first. The download is a play with only that task.",
     "fleet": "One manager per swarm.",
     "many_swarms": "Controller CPU time with simulated hosts.",
-    "memory": "Peak of the module.",
+    "memory": "Peak of the module, which decrypts the snapshot in pieces. In one piece, with PyNaCl's `SecretBox`, it was 2,062 MB.",
     "verification": "CPU time at level `raft`, without `crc32c`.",
     "raft_store": "CPU time to decrypt a snapshot of 120 MB.",
     "recovery": "Until three managers are reachable, without autolock. Baseline: Docker's documented procedure as a "

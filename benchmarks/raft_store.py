@@ -6,7 +6,7 @@
 
 CPU time, including Python's startup, for raft stores of 120 MB and 20 MB with all objects in the snapshot or in the
 log. The files are in the page cache. Without a key only checksums are verified, as when choosing the most up-to-date
-manager; with the key every record is decrypted. The package `crc32c` (Debian: `python3-crc32c`) is used if installed.
+manager; with the key every record is decrypted.
 """
 
 from __future__ import annotations
@@ -29,8 +29,6 @@ LEVELS = {
 PROGRAM = """
 import sys
 from pathlib import Path
-if {hide}:
-    sys.modules["crc32c"] = None
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import seal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 directory = Path(sys.argv[1])
@@ -83,10 +81,7 @@ def series_of(bench: Bench, store: Store, directory: Path) -> Series:
     subprocess.run(["tar", "czf", str(packed), "-C", str(directory), "swarm"], check=True)
     subjects = {"gzip -t": run(["gzip", "-t", str(packed)])}
     for name, code in LEVELS.items():
-        for hide in (False, True):
-            program = PROGRAM.format(hide=hide, code=code)
-            what = f"{name}, {'without' if hide else 'with'} crc32c"
-            subjects[what] = run([sys.executable, "-c", program, str(directory / "swarm")])
+        subjects[name] = run([sys.executable, "-c", PROGRAM.format(code=code), str(directory / "swarm")])
     found = bench.rounds(subjects)
     seconds = {name: [each.processor for each in several] for name, several in found.items()}
     # what gzip takes is less than this process, and cannot be told from it

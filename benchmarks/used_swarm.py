@@ -25,7 +25,6 @@ DEFAULT_ROUNDS = 3
 EMPTY = "an empty log"
 #: The megabytes of each log. The last stays just below the size of a segment.
 LOGS = {EMPTY: 0, "18 MB of log": 18, "a full segment": 63}
-WITHOUT_CRC32C = "without crc32c"
 _PLAYBOOKS = {"health": {"health_fail_on": "never"}, "backup": {"backup_method": "cold", "backup_keep": 1}}
 _CONFIG_BYTES = 1500
 _PAIRS_AT_ONCE = 200
@@ -52,8 +51,7 @@ def grow_log(manager: Host, size: int) -> None:
 
 def subjects_of(swarm: MeteredSwarm, name: str) -> dict[str, Callable[[], float]]:
     run = functools.partial(swarm.cpu_seconds, name=name, variables=_PLAYBOOKS[name])
-    subjects = {build: functools.partial(run, build) for build in swarm.builds}
-    return {**subjects, WITHOUT_CRC32C: functools.partial(run, THIS_BUILD, has_crc32c=False)}
+    return {build: functools.partial(run, build) for build in swarm.builds}
 
 
 def measure(bench: Bench) -> list[Series]:
@@ -68,7 +66,6 @@ def measure(bench: Bench) -> list[Series]:
         bench.release()
     found = []
     for name, by_log in seconds.items():
-        for subject in (THIS_BUILD, WITHOUT_CRC32C):
-            found.append(Series(f"{name}, {subject}", "s", EMPTY, {log: by_log[log][subject] for log in LOGS}))
+        found.append(Series(f"{name}, {THIS_BUILD}", "s", EMPTY, {log: by_log[log][THIS_BUILD] for log in LOGS}))
         found += [Series(f"{name}, {log}, by build", "s", list(bench.builds)[-1], by_log[log]) for log in LOGS]
     return found

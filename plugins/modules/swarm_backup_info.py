@@ -72,7 +72,7 @@ options:
     description:
       - At level V(boot), seconds to wait for the engine to load the state, and again for it to become the leader.
 requirements:
-  - cryptography and PyNaCl, for the levels V(raft) and V(boot)
+  - cryptography, PyNaCl and crc32c, for the levels V(raft) and V(boot)
   - the Docker SDK for Python, and the programs C(dockerd), C(containerd), C(ip) and C(unshare), for the level V(boot)
 seealso:
   - module: quorate.swarm.swarm_backup

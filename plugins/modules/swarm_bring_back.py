@@ -92,7 +92,7 @@ options:
   wait_timeout:
     description: Seconds to wait for the isolated engine, and then for the services' tasks.
 requirements:
-  - cryptography and PyNaCl, to read the raft log
+  - cryptography, PyNaCl and crc32c, to read the raft log
   - the Docker SDK for Python, and the programs C(dockerd), C(containerd), C(ip) and C(unshare)
 seealso:
   - module: quorate.swarm.swarm_history

@@ -26,6 +26,7 @@ extends_documentation_fragment:
 requirements:
   - cryptography
   - PyNaCl
+  - crc32c
 seealso:
   - module: quorate.swarm.swarm_reconnect
 """

@@ -65,7 +65,7 @@ options:
     elements: str
     default: []
 requirements:
-  - cryptography and PyNaCl, to read the raft log
+  - cryptography, PyNaCl and crc32c, to read the raft log
 seealso:
   - module: quorate.swarm.swarm_backup_info
 """

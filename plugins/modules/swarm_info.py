@@ -21,6 +21,7 @@ extends_documentation_fragment:
   - quorate.swarm.attributes
 requirements:
   - cryptography, to read the certificates
+  - crc32c, to verify the raft log, and dnspython, to resolve the names of services; without one, that check is reported as skipped
 options:
   gather:
     description:

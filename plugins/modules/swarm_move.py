@@ -30,6 +30,7 @@ extends_documentation_fragment:
 requirements:
   - cryptography
   - PyNaCl
+  - crc32c
 notes:
   - The engine restarts, and with it the containers of this host. Standalone containers are started again.
   - Workers do not know the new address. M(quorate.swarm.swarm_reconnect) tells them, and the role

@@ -33,6 +33,7 @@ extends_documentation_fragment:
 requirements:
   - cryptography
   - PyNaCl
+  - crc32c
 options:
   down_managers:
     description:

@@ -10,9 +10,9 @@ module: swarm_requirements
 short_description: Install what the modules need
 version_added: 1.0.0
 description:
-  - Tests the Docker SDK for Python, cryptography and PyNaCl, looks for the required programs, and installs what is missing.
+  - Tests the Docker SDK for Python, cryptography, PyNaCl and crc32c, looks for the required programs, and installs what is missing.
   - The other modules of this collection find the virtual environment in C(/opt/quorate-swarm) automatically.
-  - Also installs the library C(crc32c), which checks the raft log faster, if a package or wheel exists. Its absence is no error.
+  - Also installs dnspython, which only the check of service names needs. If that fails, RV(limitations) says so.
   - Deletes the modules and archives of this collection that killed runs have left in Ansible's temporary directories.
   - Never installs, upgrades or restarts Docker Engine.
 extends_documentation_fragment:

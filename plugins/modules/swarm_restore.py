@@ -32,7 +32,7 @@ extends_documentation_fragment:
   - quorate.swarm.attributes
 requirements:
   - cryptography
-  - PyNaCl, to open the raft store of the archive
+  - PyNaCl and crc32c, to open the raft store of the archive
 attributes:
   check_mode:
     details:

@@ -26,6 +26,7 @@ extends_documentation_fragment:
   - quorate.swarm.attributes
 requirements:
   - PyNaCl, to try the keys
+  - crc32c, to check the raft log first; without it, the module warns
   - cryptography, to read the cluster ID in the node certificate
 attributes:
   idempotent:

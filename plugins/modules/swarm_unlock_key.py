@@ -27,6 +27,7 @@ extends_documentation_fragment:
   - quorate.swarm.attributes
 requirements:
   - PyNaCl, to try keys on the key file
+  - crc32c, to read the raft log
 attributes:
   idempotent:
     support: partial

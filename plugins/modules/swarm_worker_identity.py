@@ -29,6 +29,7 @@ attributes:
 requirements:
   - cryptography
   - PyNaCl
+  - crc32c
 options:
   workers:
     description: The workers, each with the C(identity_request) that M(quorate.swarm.swarm_repair) has returned there.

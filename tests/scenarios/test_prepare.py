@@ -16,7 +16,7 @@ import pytest
 
 from quorate_lab import image
 
-LIBRARIES = ["python3-cryptography", "python3-docker", "python3-nacl"]
+LIBRARIES = ["python3-crc32c", "python3-cryptography", "python3-dnspython", "python3-docker", "python3-nacl"]
 ENVIRONMENT = "/opt/quorate-swarm/python3.11"
 
 
@@ -65,16 +65,16 @@ def assert_backup_works(lab, playbook, module):
 def test_apt_then_backup(lab, playbook, module):
     host = lab.host("m1")
     before = processes(host)
-    offer_packages(host, [*LIBRARIES, "age", "python3-crc32c"])
+    offer_packages(host, [*LIBRARIES, "age"])
     refused = playbook(lab, "backup", check_rc=False)
     assert refused.rc != 0
     assert (
-        "python3-docker, python3-cryptography, python3-nacl by running the playbook quorate.swarm.prepare"
+        "python3-docker, python3-cryptography, python3-nacl, python3-crc32c by running the playbook quorate.swarm.prepare"
         in refused.stdout
     )
 
     predicted = playbook(lab, "prepare", args=["--check"])
-    assert f"m1: would install python3-crc32c, {', '.join(LIBRARIES)}" in predicted.stdout
+    assert f"m1: would install {', '.join(LIBRARIES)}" in predicted.stdout
     assert host.run("python3 -c 'import nacl'", check=False).returncode == 1
 
     # A wrapper records the exit status of the real apt-get, so that the lock is held until apt has failed on it.
@@ -86,8 +86,8 @@ def test_apt_then_backup(lab, playbook, module):
         run = pool.submit(playbook, lab, "prepare", args=["-e", "prepare_programs=age"])
         while not statuses.exists() and not run.done():
             time.sleep(0.2)
-    assert f"m1: installed age, python3-crc32c, {', '.join(LIBRARIES)}" in run.result().stdout
-    host.run("python3 -c 'import crc32c'")
+    assert f"m1: installed age, {', '.join(LIBRARIES)}" in run.result().stdout
+    host.run("python3 -c 'import crc32c, dns.query'")
     assert statuses.read_text().split()[0] == "100"
     assert "lists may be outdated" not in run.result().stdout + run.result().stderr
 
@@ -103,17 +103,18 @@ def test_virtual_environment_then_backup(lab, playbook, module):
     before = processes(host)
     offer_packages(host, ["python3.11-venv"])
     pip(host, "install", "/usr/local/lib/python3.11/dist-packages", "docker==6.1.3", "requests==2.32.3")
-    pip(host, "download", "/srv/wheels", "docker<8", "cryptography<51", "pynacl<2")
+    pip(host, "download", "/srv/wheels", "docker<8", "cryptography<51", "pynacl<2", "crc32c<3")
 
     run = playbook(lab, "prepare", args=["-e", "prepare_wheels=/srv/wheels"])
     assert f"m1: installed python3.11-venv; installed the Python libraries into {ENVIRONMENT}" in run.stdout
     assert "the Docker SDK for Python is broken" in run.stdout
+    assert "dnspython could not be installed: pip found no wheel" in run.stdout
     assert host.run(r"find /opt/quorate-swarm ! -type l \( ! -user root -o -perm /022 \)").stdout == ""
     assert module(lab, "m1", "swarm_requirements")["changed"] is False
 
-    pip(host, "download", "/srv/wheels", "crc32c")
+    pip(host, "download", "/srv/wheels", "dnspython")
     assert module(lab, "m1", "swarm_requirements", wheels="/srv/wheels")["changed"] is True
-    host.run(f"{ENVIRONMENT}/bin/python -c 'import crc32c'")
+    host.run(f"{ENVIRONMENT}/bin/python -c 'import dns.query'")
     assert host.run(r"find /opt/quorate-swarm ! -type l \( ! -user root -o -perm /022 \)").stdout == ""
     assert module(lab, "m1", "swarm_requirements", wheels="/srv/wheels")["changed"] is False
     assert_backup_works(lab, playbook, module)

@@ -119,7 +119,7 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
 
     Raises:
         BadArchive: The log is damaged, or a part is missing.
-        MissingLibrary: PyNaCl is not installed.
+        MissingLibrary: PyNaCl or crc32c is not installed.
     """
     require_library()
     result = RaftHistory()

@@ -4,8 +4,10 @@
 """Decrypt and encrypt the records of a raft store (NaCl secretbox), with the keys in swarm-node.key.
 
 SwarmKit seals each log entry, and each snapshot as a whole, as MaybeEncryptedRecord{algorithm=1, data=2, nonce=3}
-(moby/swarmkit manager/encryption). A snapshot is as large as the swarm, and PyNaCl opens a box only in one piece, so
-the box is authenticated here piece by piece, and only what is asked for is decrypted.
+(moby/swarmkit manager/encryption). A snapshot is as large as the swarm, and SecretBox opens it only in one piece: a
+backup with a snapshot of 500 MB then takes 2 GB, on a manager that also holds the swarm in memory. So a large box is
+authenticated piece by piece, and only what is asked for is decrypted, with libsodium's XSalsa20, which PyNaCl does not
+wrap. No build of PyNaCl promises that symbol, and a recovery must not depend on it, so SecretBox remains the fallback.
 """
 
 from __future__ import annotations

@@ -11,6 +11,7 @@ large as the swarm, and is never in memory as a whole.
 from __future__ import annotations
 
 import dataclasses
+import functools
 import itertools
 import re
 import typing as t
@@ -40,14 +41,14 @@ class RaftSnapshot:
     sealed: tuple[int, int] = (0, 0)
 
 
-def newest_snapshot(state_dir: Path) -> RaftSnapshot:
+def newest_snapshot(state_dir: Path, *, checksums: bool = True) -> RaftSnapshot:
     """The snapshot that an engine starts from.
 
     Raises:
         BadArchive: It is damaged. An engine would take an older one, if there is one.
     """
     name = _newest_name(state_dir)
-    return checked_snapshot(state_dir / SNAPSHOTS / name) if name else RaftSnapshot()
+    return checked_snapshot(state_dir / SNAPSHOTS / name, checksums=checksums) if name else RaftSnapshot()
 
 
 def messages_in(snapshot: RaftSnapshot, keys: RaftKeys) -> t.Iterator[tuple[str, Region]]:
@@ -112,15 +113,13 @@ def _newest_name(state_dir: Path) -> str:
     return max(filter(_NAME.fullmatch, names(state_dir / SNAPSHOTS)), default="")
 
 
-def checked_snapshot(path: Path) -> RaftSnapshot:
+def checked_snapshot(path: Path, *, checksums: bool = True) -> RaftSnapshot:
     """The snapshot in a file. Raises BadArchive when it is damaged."""
     with locate_errors(path, what="it is malformed or truncated"), open(path, "rb") as file:
         whole = Region.in_file(file, 0, path.stat().st_size)
         expected = whole.integer(1)
         data = whole.part(2)
-        crc = 0
-        for piece in data.pieces():
-            crc = crc32c(piece, crc)
+        crc = functools.reduce(lambda value, piece: crc32c(piece, value), data.pieces(), 0) if checksums else expected
         if crc != expected:
             raise damage_error(path, f"the checksum is {crc:08x}, and {expected:08x} in its header", data.begin)
         sealed = data.part(1)

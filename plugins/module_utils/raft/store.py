@@ -142,7 +142,8 @@ class RaftEntry:
 class Log:
     """The log of a manager from its newest snapshot on, by etcd's rules (etcd server/storage/wal, ReadAll).
 
-    With `whole`, it is read from its oldest segment on, which may be long before the snapshot.
+    With `whole`, it is read from its oldest segment on, which may be long before the snapshot. Without `checksums`, only
+    its structure is verified.
 
     Attributes:
         snapshot: The snapshot.
@@ -151,11 +152,12 @@ class Log:
         knows_snapshot: Whether the log has named the snapshot so far.
     """
 
-    def __init__(self, state_dir: Path, *, whole: bool = False) -> None:
+    def __init__(self, state_dir: Path, *, whole: bool = False, checksums: bool = True) -> None:
         self._state_dir = state_dir
         self._whole = whole
+        self._checksums = checksums
         with locate_errors(state_dir):
-            self.snapshot = newest_snapshot(state_dir)
+            self.snapshot = newest_snapshot(state_dir, checksums=checksums)
             self._segments = segments_from(state_dir, None if whole else self.snapshot.index)
         self.term = self.commit_index = 0
         self.last_index = self._segments[0].index - 1 if whole else self.snapshot.index
@@ -177,7 +179,9 @@ class Log:
                 )
                 raise damage_error(segment.path, cause)
             with locate_errors(segment.path):
-                for record in records(segment, crc=crc, is_last=segment is self._segments[-1]):
+                for record in records(
+                    segment, crc=crc, is_last=segment is self._segments[-1], checksums=self._checksums
+                ):
                     crc = record.crc
                     with locate_errors(segment.path, record.offset, "the record cannot be parsed"):
                         entry = self._take(record)
@@ -255,7 +259,7 @@ class Log:
                     yield f"{directory / name} is left from earlier damage, at which an engine may have dropped changes"
 
 
-def position(state_dir: Path) -> RaftPosition:
+def position(state_dir: Path, *, checksums: bool = True) -> RaftPosition:
     """Verify a manager's raft store from its newest snapshot on, and return its log position.
 
     On the state directory of a running engine the last frame may be half written.
@@ -264,8 +268,9 @@ def position(state_dir: Path) -> RaftPosition:
         BadArchive: A checksum does not match, a frame is cut off, a file is missing, entries are missing, or snapshot
             and WAL do not belong together. The message names the file and the offset. Not detectable without outside
             knowledge: a tail of the WAL that was zeroed from a frame border on.
+        MissingLibrary: crc32c is not installed, and `checksums` are wanted.
     """
-    log = Log(state_dir)
+    log = Log(state_dir, checksums=checksums)
     for dummy in log.entries():
         pass
     return log.position()
@@ -276,7 +281,7 @@ def contents(state_dir: Path, keys: RaftKeys) -> RaftContents:
 
     Raises:
         BadArchive: As position() does; or a record does not open, or does not parse, or there is no swarm in the store.
-        MissingLibrary: PyNaCl is not installed.
+        MissingLibrary: PyNaCl or crc32c is not installed.
     """
     require_library()
     log = Log(state_dir)

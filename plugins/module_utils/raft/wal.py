@@ -129,13 +129,14 @@ def all_segments(state_dir: Path) -> list[Segment]:
     return [Segment(state_dir / WAL / match[0], int(match[1], 16), int(match[2], 16)) for match in matches]
 
 
-def records(segment: Segment, *, crc: int, is_last: bool) -> t.Iterator[Record]:
+def records(segment: Segment, *, crc: int, is_last: bool, checksums: bool = True) -> t.Iterator[Record]:
     """Yield the records of one segment, verifying each checksum and the unused space at the end.
 
     Args:
         segment: The file.
         crc: CRC-32C of the records so far; 0 for the first segment.
         is_last: Whether no segment follows. Only the last one is preallocated; the others end with their last frame.
+        checksums: False trusts the checksum that each record claims.
     """
     size = segment.path.stat().st_size
     offset = 0
@@ -157,7 +158,7 @@ def records(segment: Segment, *, crc: int, is_last: bool) -> t.Iterator[Record]:
             with locate_errors(segment.path, offset, "the frame holds no record"):
                 kind, expected, data = parse_record(Region.in_file(file, offset + 8, offset + 8 + length))
             if kind != CRC:
-                crc = crc32c(data, crc)
+                crc = crc32c(data, crc) if checksums else expected
             elif crc == 0:
                 crc = expected
             if crc != expected:

@@ -19,6 +19,7 @@ from ..errors import BadArchive, MissingLibrary, SwarmError, WrongKey
 from ..file_names import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY, RAFT, REQUIRED, ROOT_CA
 from ..moment import moment_text
 from ..parsing.json_documents import BadJson, parse_json
+from ..raft import crc32c
 from ..raft import store as raft_store
 from . import certificates, node_keys
 from .inventory import inventory_of_store, position_facts
@@ -93,6 +94,12 @@ class StateFacts:
     @property
     def network(self) -> NetworkSettings:
         return NetworkSettings.from_docker_state(self.docker_state)
+
+    @property
+    def skipped_checks(self) -> list[str]:
+        """One message for each library whose absence has prevented a check."""
+        errors = {problem.cause: problem for problem in self.problems if isinstance(problem, MissingLibrary)}
+        return [str(error) for error in errors.values()]
 
     @property
     def address(self) -> str | None:
@@ -221,9 +228,13 @@ class _Reader:
     def raft(
         self, node_key: node_keys.NodeKey | None, unlock_key: bytes | None, *, attempts: int
     ) -> raft_store.RaftContents | raft_store.RaftPosition | None:
-        """Read the raft store, with its contents if the node key is given and opens."""
+        """Read the raft store, with its contents if the node key is given and opens.
+
+        Without crc32c, that is a problem, but the position is still read: a recovery ranks the managers by it.
+        """
         keys = None
         try:
+            crc32c.require_crc32c()
             keys = node_keys.raft_keys(node_key, unlock_key) if node_key else None
         except MissingLibrary as error:
             self.problems.append(error)
@@ -232,7 +243,9 @@ class _Reader:
         while True:
             attempts -= 1
             try:
-                return raft_store.contents(self._directory, keys) if keys else raft_store.position(self._directory)
+                if keys:
+                    return raft_store.contents(self._directory, keys)
+                return raft_store.position(self._directory, checksums=crc32c.HAS_CRC32C)
             except (BadArchive, MissingLibrary) as error:
                 if not attempts or isinstance(error, MissingLibrary):
                     self.problems.append(error)

@@ -14,7 +14,7 @@ import contextlib
 import typing as t
 from pathlib import Path
 
-from ..errors import BadArchive, PermissionDenied, Refused, SwarmError
+from ..errors import BadArchive, MissingLibrary, PermissionDenied, Refused, SwarmError
 from ..file_names import NODE_KEY
 from ..host.disk import replace_file
 from ..raft import store as raft_store
@@ -98,6 +98,8 @@ def lost_key(state_directory: Path, keys: t.Collection[bytes]) -> bytes | None:
         old_key = node_keys.fitting_key(copy, keys, attempted="open the copy of the key file")
         found = _unlock_keys(state_directory, node_keys.raft_keys(copy, old_key))
         return next((stored for stored in found if node_keys.opens(node_key, stored)), None)
+    except MissingLibrary:
+        raise
     except SwarmError:
         return None  # nothing can be recovered from a damaged copy or store
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import fcntl
 import shutil
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from .errors import LabError
@@ -19,18 +19,27 @@ class NoMicromamba(LabError):
     """A program is not installed yet, and cannot be."""
 
 
-def install(prefix: Path, *packages: str, finish: Callable[[Path], None] | None = None) -> Path:
-    """Install *packages* in the directory *prefix*, once, and return it. *finish* may add to it. Raises LabError."""
+def install(
+    prefix: Path, *packages: str, libraries: Sequence[str] = (), finish: Callable[[Path], None] | None = None
+) -> Path:
+    """Install *packages* in the directory *prefix*, once, and return it. *finish* may add to it. Raises LabError.
+
+    *libraries* come from pip. When their list changes, all is installed again.
+    """
+    marker = prefix / "installed"
     prefix.parent.mkdir(parents=True, exist_ok=True)
     with prefix.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not (prefix / "installed").exists():
+        if not marker.exists() or marker.read_text().split() != list(libraries):
             if not shutil.which("micromamba"):
                 raise NoMicromamba(f"install {', '.join(packages)} from conda-forge: install micromamba first")
             shutil.rmtree(prefix, ignore_errors=True)
             create = ["micromamba", "create", "--yes", f"--prefix={prefix}", "--override-channels", "-c", "conda-forge"]
             execute([*create, *packages], timeout=600)
+            if libraries:
+                pip = [str(prefix / "bin/python"), "-m", "pip", "install", "--only-binary=:all:"]
+                execute([*pip, *libraries], timeout=600)
             if finish:
                 finish(prefix)
-            (prefix / "installed").touch()
+            marker.write_text(" ".join(libraries))
     return prefix

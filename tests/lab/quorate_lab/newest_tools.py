@@ -10,10 +10,9 @@ import shutil
 from pathlib import Path
 
 from . import conda, image, profiles
-from .process import execute
 
 _PROGRAMS = ("python=3.15", "pip")
-_LIBRARIES = ("docker", "cryptography", "pynacl")
+_LIBRARIES = ("docker", "cryptography", "pynacl", "crc32c", "dnspython")
 
 
 def restic(home: Path) -> Path:
@@ -30,10 +29,9 @@ def install(home: Path) -> None:
     """Install what hosts of the profile `newest` mount, once. Raises LabError."""
 
     def finish(prefix: Path) -> None:
-        execute([str(prefix / "bin/python"), "-m", "pip", "install", "--only-binary=:all:", *_LIBRARIES], timeout=600)
         shutil.copy(restic(home), prefix / "bin")
 
-    conda.install(profiles.NEWEST.tools_directory(home), *_PROGRAMS, finish=finish)
+    conda.install(profiles.NEWEST.tools_directory(home), *_PROGRAMS, libraries=_LIBRARIES, finish=finish)
 
 
 def _debian_program(home: Path, suite: str, name: str) -> Path:

@@ -10,21 +10,26 @@ import shutil
 from pathlib import Path
 
 from . import conda, image, profiles
-from .process import execute
 
 _PROGRAMS = ("python=3.9", "pip")
-_LIBRARIES = ("docker==5.0.3", "cryptography==3.1", "pynacl==1.4.0", "requests==2.25.1")
+_LIBRARIES = (
+    "docker==5.0.3",
+    "cryptography==3.1",
+    "pynacl==1.4.0",
+    "crc32c==2.3",
+    "dnspython==2.1.0",
+    "requests==2.25.1",
+)
 
 
 def install(home: Path) -> None:
     """Install them, once. Raises LabError."""
 
     def finish(prefix: Path) -> None:
-        execute([str(prefix / "bin/python"), "-m", "pip", "install", "--only-binary=:all:", *_LIBRARIES], timeout=600)
         shutil.copy(image.build(home, "20.10") / "usr/bin/restic", prefix / "bin")  # Debian 12 has 0.14
         # Debian 11 has 3.2.3. conda-forge has 3.1.3, but without ACLs.
         tree = image.plain_tree(home, "rsync", "bullseye", ("rsync",))
         shutil.copy(tree / "usr/bin/rsync", prefix / "bin")
         shutil.copy(next(tree.glob("usr/lib/*/libcrypto.so.1.1")), prefix / "rsync-libcrypto")
 
-    conda.install(profiles.OLD.tools_directory(home), *_PROGRAMS, finish=finish)
+    conda.install(profiles.OLD.tools_directory(home), *_PROGRAMS, libraries=_LIBRARIES, finish=finish)

@@ -10,11 +10,24 @@ from __future__ import annotations
 
 import ipaddress
 import socket
-import struct
 import typing as t
 from pathlib import Path
 
+from ..software import private_environment
 from .namespaces import socket_in
+
+private_environment.activate()
+
+try:
+    import dns.exception
+    import dns.message
+    import dns.name
+    import dns.query
+    from dns.rdatatype import RdataType
+
+    HAS_DNSPYTHON = True
+except Exception:  # a broken library can raise anything
+    HAS_DNSPYTHON = False
 
 #: Where each container on a user-defined network finds the server.
 SERVER = ("127.0.0.11", 53)
@@ -22,18 +35,10 @@ SERVER = ("127.0.0.11", 53)
 _TIMEOUT = 1.0
 #: Unanswered queries after which the remaining names are not tried.
 _MOST_TIMEOUTS = 3
-_HEADER = struct.Struct("!HHHHHH")
-_QUESTION = struct.Struct("!HH")
-_RECORD = struct.Struct("!HHIH")
-_LENGTH = struct.Struct("!H")
-_RECURSION_DESIRED = 0x0100
-_TYPE_A = 1
-_CLASS_IN = 1
-_POINTER = 0xC0
 
 
 def resolve(namespace: Path, names: t.Iterable[str]) -> dict[str, list[str]]:
-    """The IPv4 addresses of each name. A name that could not be asked is absent.
+    """The IPv4 addresses of each name. A name that could not be asked is absent. Needs dnspython.
 
     Raises OSError without root, and if no server listens in the namespace.
     """
@@ -45,7 +50,7 @@ def resolve(namespace: Path, names: t.Iterable[str]) -> dict[str, list[str]]:
             connection.connect(SERVER)
             try:
                 answers[name] = _ask(connection, name)
-            except socket.timeout:
+            except dns.exception.Timeout:
                 answers[name] = []
                 timeouts += 1
         if timeouts == _MOST_TIMEOUTS:
@@ -59,38 +64,11 @@ def _is_valid(name: str) -> bool:
 
 
 def _ask(connection: socket.socket, name: str) -> list[str]:
-    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
-    query = _HEADER.pack(1, _RECURSION_DESIRED, 1, 0, 0, 0) + labels + b"\0" + _QUESTION.pack(_TYPE_A, _CLASS_IN)
-    connection.sendall(_LENGTH.pack(len(query)) + query)
-    with connection.makefile("rb") as stream:
-        try:
-            (length,) = _LENGTH.unpack(stream.read(_LENGTH.size))
-            return _addresses(stream.read(length))
-        except (struct.error, IndexError, ValueError):  # the server closes the connection if it cannot forward
-            return []
-
-
-def _addresses(message: bytes) -> list[str]:
-    questions, records = _HEADER.unpack_from(message)[2:4]
-    offset = _HEADER.size
-    addresses = []
-    for dummy in range(questions):
-        offset = _after_name(message, offset) + _QUESTION.size
-    for dummy in range(records):
-        offset = _after_name(message, offset)
-        kind, dummy, dummy, length = _RECORD.unpack_from(message, offset)
-        offset += _RECORD.size
-        if kind == _TYPE_A:
-            addresses.append(ipaddress.IPv4Address(message[offset : offset + length]))
-        offset += length
-    return [str(address) for address in sorted(addresses)]
-
-
-def _after_name(message: bytes, offset: int) -> int:
-    """The offset after a name in a DNS message.
-
-    A name ends with an empty label, or with a pointer to an earlier name.
-    """
-    while 0 < message[offset] < _POINTER:
-        offset += 1 + message[offset]
-    return offset + (2 if message[offset] else 1)
+    query = dns.message.make_query(dns.name.Name(f"{name}.".encode().split(b".")), RdataType.A)
+    connection.setblocking(False)
+    try:
+        reply = dns.query.tcp(query, SERVER[0], timeout=_TIMEOUT, one_rr_per_rrset=True, sock=connection)
+    except (EOFError, dns.exception.FormError):  # the server closes the connection if it cannot forward
+        return []
+    addresses = [records[0].address for records in reply.answer if records.rdtype == RdataType.A]
+    return sorted(addresses, key=ipaddress.IPv4Address)

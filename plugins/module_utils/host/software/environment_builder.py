@@ -18,7 +18,7 @@ from ..daemon import run_checked
 from ..files import translate_os_errors
 from ..runner import Runner
 from . import library_probe, private_environment
-from .requirements import CRC32C, LIBRARIES, described
+from .requirements import DNSPYTHON, LIBRARIES, described
 
 _PIP_REMEDY = "Configure a reachable package index in /etc/pip.conf, or set prepare_wheels to a directory of wheels"
 #: The current directory is first on the path of python -c, and must not supply libraries.
@@ -75,16 +75,16 @@ def build(run: Runner, wheels: str | None) -> None:
         shutil.rmtree(unfinished, ignore_errors=True)
 
 
-def has_crc32c(run: Runner, python: str | Path) -> bool:
-    """Whether an interpreter can import the package crc32c."""
-    return run([str(python), "-I", "-B", "-c", "import crc32c"])[0] == 0
+def has_dnspython(run: Runner, python: str | Path) -> bool:
+    """Whether an interpreter can import dnspython 2 or newer."""
+    return run([str(python), "-I", "-B", "-c", "import dns.query; from dns.rdatatype import RdataType"])[0] == 0
 
 
-def add_crc32c(run: Runner, wheels: str | None) -> bool:
-    """Install crc32c into the environment, and return whether that has worked. It does not wait long for an index."""
+def add_dnspython(run: Runner, wheels: str | None) -> bool:
+    """Install dnspython into the environment, and return whether that has worked. It does not wait long for an index."""
     umask = os.umask(0o022)
     try:
-        return run([*_pip_install(private_environment.python(), wheels), "--retries=0", CRC32C.pip])[0] == 0
+        return run([*_pip_install(private_environment.python(), wheels), "--retries=0", DNSPYTHON.pip])[0] == 0
     finally:
         os.umask(umask)
 

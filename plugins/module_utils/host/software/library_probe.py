@@ -37,11 +37,17 @@ def _use_nacl() -> None:
     import_module("nacl.secret").SecretBox(bytes(32)).encrypt(b"")
 
 
+def _use_crc32c() -> None:
+    import_module("crc32c").crc32c(b"", 0)
+
+
 #: The oldest version and a test of each library. Before 3.1, cryptography needs a backend argument in every call.
+#: The crc32c of Debian 12 does not state its version.
 _TESTS: dict[str, tuple[str, t.Callable[[], None]]] = {
     "docker": ("5.0.3", _use_docker),
     "cryptography": ("3.1", _use_cryptography),
     "nacl": ("1.0", _use_nacl),
+    "crc32c": ("", _use_crc32c),
 }
 
 
@@ -52,7 +58,7 @@ def _numbers(version: str) -> list[int]:
 def _problem(name: str) -> str:
     oldest, use = _TESTS[name]
     try:
-        version = import_module(name).__version__
+        version = getattr(import_module(name), "__version__", "")
         if _numbers(version) < _numbers(oldest):
             return f"is too old ({version}; {oldest} or newer is required)"
         use()

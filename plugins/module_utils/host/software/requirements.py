@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The libraries and programs that a host needs, and one error that names all that it lacks.
 
-Import this file before docker, cryptography or nacl: it activates the private environment that may contain them.
+Import this file before any of the libraries: it activates the private environment that may contain them.
 """
 
 from __future__ import annotations
@@ -40,9 +40,10 @@ LIBRARIES = {
     "docker": Requirement("the Docker SDK for Python", "python3-docker", "python3-docker", "docker>=7.1,<8"),
     "cryptography": Requirement("cryptography", "python3-cryptography", "python3-cryptography", "cryptography>=38,<51"),
     "nacl": Requirement("PyNaCl", "python3-nacl", "python3-pynacl", "pynacl>=1.5,<2"),
+    "crc32c": Requirement("crc32c", "python3-crc32c", "python3-crc32c", "crc32c>=2.3,<3"),
 }
-#: Checks the raft log many times faster. Everything works without it.
-CRC32C = Requirement("crc32c", "python3-crc32c", "python3-crc32c", "crc32c>=2.3,<3")
+#: Only the check of service names needs it, so its absence never fails a run.
+DNSPYTHON = Requirement("dnspython", "python3-dnspython", "python3-dns", "dnspython>=2.1,<3")
 PROGRAMS = {
     "flock": Requirement("flock", "util-linux", "util-linux"),
     "ionice": Requirement("ionice", "util-linux", "util-linux"),

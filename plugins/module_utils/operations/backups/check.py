@@ -50,6 +50,8 @@ def entry_of(listed: ListedArchive, verify: Verify | None, *, allow_foreign: boo
         try:
             return dataclasses.replace(verify(listed.path), path=str(listed.path), size=listed.size)
         except SwarmError as error:
+            if "requirements" in error.details:  # this host lacks a library, which says nothing about the archive
+                raise
             problem = error
     return ArchiveInfo(
         path=str(listed.path),

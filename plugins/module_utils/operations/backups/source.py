@@ -14,6 +14,7 @@ from ...errors import (
 )
 from ...file_names import NODE_KEY
 from ...module import Host
+from ...raft.crc32c import require_crc32c
 from ...raft.seal import require_library
 from ...state import node_keys
 
@@ -55,7 +56,7 @@ class BackupSource:
     def verify_key(self) -> None:
         """Verify that the unlock key opens this manager's key file. If it does not, fetch it again: it may be rotating.
 
-        This also checks, before the engine stops, for the libraries that decrypt the copy.
+        This also checks, before the engine stops, for the libraries that verify the copy.
         """
         for attempt in range(_KEY_ATTEMPTS):
             if attempt:
@@ -63,6 +64,7 @@ class BackupSource:
                 self.fetch_key()
             if self._opens_key_file():
                 require_library()
+                require_crc32c()
                 return
         raise Refused(
             "back up this manager",

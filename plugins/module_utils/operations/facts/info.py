@@ -429,8 +429,7 @@ def state_directory_facts(host: Host, reading: SharedReading, *, is_engine_up: b
         return None
     with_raft = "disk" in host.params["gather"]
     state = reading.read(path, live=True, with_raft=with_raft) if usage.exists else StateFacts()
-    missing_libraries = {problem.cause: problem for problem in state.problems if isinstance(problem, MissingLibrary)}
-    for warning in (*map(str, missing_libraries.values()), *state.warnings):
+    for warning in (*state.skipped_checks, *state.warnings):
         host.warn(warning)
     rejoin = attempt(host, lambda: rejoin_record.read(path))
     return dataclasses.replace(

@@ -17,7 +17,7 @@ from ...host.software import environment_builder, private_environment
 from ...host.software.library_probe import MISSING
 from ...host.software.packages import PackageManager, package_manager
 from ...host.software.requirements import (
-    CRC32C,
+    DNSPYTHON,
     REQUIREMENTS,
     RESTIC_REMEDY,
     described,
@@ -87,9 +87,13 @@ class Preparation:
             raise MissingLibrary(_ATTEMPTED, cause, remedy, requirements=[*libraries, *programs])
         self._install_recommended()
         try:
-            self._install_crc32c()
+            problem = self._install_dnspython()
         except SwarmError as error:
-            self._host.warn(f"The optional library crc32c was not installed, so runs may be slower: {error.cause}")
+            problem = error.cause
+        if problem:
+            self._result.limitations.append(
+                f"the names of services will not be checked here, because dnspython could not be installed: {problem}"
+            )
         return self._result
 
     def _remove_leftovers(self) -> None:
@@ -138,21 +142,22 @@ class Preparation:
             except SwarmError as error:
                 self._result.limitations.append(f"move_data will not work here: {error.cause}. {error.remedy}")
 
-    def _install_crc32c(self) -> None:
-        """Install crc32c beside the other libraries, if a wheel or package exists.
-
-        The package lists are not refreshed for it, so that a host which cannot get it does not wait in every run.
-        """
+    def _install_dnspython(self) -> str:
+        """Install dnspython beside the other libraries. Returns why that is impossible, or an empty string."""
         run = self._host.run
-        if self._result.environment and self._method != "packages":
-            if self._host.check or environment_builder.has_crc32c(run, private_environment.python()):
-                return
-            self._begin_change()
-            if environment_builder.add_crc32c(run, self._host.params["wheels"]):
-                self._result.environment_changed = True
-                self._report_change()
-        elif is_distribution_python() and not environment_builder.has_crc32c(run, sys.executable):
-            self._install_with(self._stale_manager, [CRC32C.package])
+        if not self._result.environment:
+            if environment_builder.has_dnspython(run, sys.executable):
+                return ""
+            is_installed = is_distribution_python() and self._install([DNSPYTHON.package])
+            return "" if is_installed else f"no repository has it for {sys.executable}"
+        if environment_builder.has_dnspython(run, private_environment.python()):
+            return ""
+        self._begin_change()
+        if not self._host.check and not environment_builder.add_dnspython(run, self._host.params["wheels"]):
+            return "pip found no wheel"
+        self._result.environment_changed = True
+        self._report_change()
+        return ""
 
     def _begin_change(self) -> None:
         if os.geteuid() != 0:
@@ -165,18 +170,11 @@ class Preparation:
         self._host.report(self._result)
 
     @functools.cached_property
-    def _stale_manager(self) -> PackageManager | None:
-        """The package manager with the lists that it has, or None if this host has neither apt nor dnf."""
-        try:
-            return package_manager(self._host.run)
-        except Refused:
-            return None
-
-    @functools.cached_property
     def _manager(self) -> PackageManager | None:
-        """The same with fresh lists."""
-        manager = self._stale_manager
-        if manager is None:
+        """The package manager with fresh lists, or None if this host has neither apt nor dnf."""
+        try:
+            manager = package_manager(self._host.run)
+        except Refused:
             return None
         self._begin_change()
         try:
@@ -187,9 +185,7 @@ class Preparation:
 
     def _install(self, packages: list[str]) -> bool:
         """Install all of these packages, or none. Returns whether the package manager can provide them."""
-        return self._install_with(self._manager, packages)
-
-    def _install_with(self, manager: PackageManager | None, packages: list[str]) -> bool:
+        manager = self._manager
         if manager is None or not manager.can_install(packages):
             return False
         self._begin_change()

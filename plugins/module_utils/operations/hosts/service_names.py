@@ -52,6 +52,9 @@ def probe_names(engine: Engine, network_id: str, name: str, running: t.Iterable[
     result.unannounced = list(_unannounced(containers, addresses, services))
     if network.get("Ingress"):  # it has no names
         return result
+    if not embedded_dns.HAS_DNSPYTHON:
+        result.not_checked = f"names on network {name} (dnspython is not installed)"
+        return result
     # With the network's name, because the server would answer for the container's first network that has the service.
     questions = [f"{prefix}{service}.{name}" for service in sorted(services) for prefix in ("", "tasks.")]
     try:

@@ -23,6 +23,7 @@ from ...file_names import DOCKER_STATE, NODE_CERTIFICATE, RAFT, WAL
 from ...host.daemon_config import DaemonConfig, read_config
 from ...host.unsupported import REMEDY, unsupported_engine
 from ...module import Host
+from ...raft import crc32c
 from ...results.info import ADDRESS, CERTIFICATE, CONFIGURATION, RAFT_STORE, STATE, StartProblem
 from ...state.facts import SharedReading, StateFacts, read_state
 from ...wait import watch
@@ -131,6 +132,8 @@ def _state_problems(host: Host, reading: SharedReading, *, with_raft: bool) -> t
     is_manager = facts.role == "manager" if facts.role else (directory / WAL).exists()
     for cause in dict.fromkeys(error.cause for error in facts.problems if _is_unchecked(error)):
         host.warn(f"The certificates and keys in {directory} were not checked: {cause}.")
+    if with_raft and is_manager and not crc32c.HAS_CRC32C:
+        host.warn(f"The checksums of the raft store in {directory} were not checked: crc32c is not installed.")
     for error in _lasting_damage(lambda: reading.read(directory, with_raft=with_raft and is_manager)):
         yield _as_problem(error, directory, _REPAIR_MANAGER if is_manager else _REPAIR)
     listen_address = str(facts.docker_state.get("ListenAddr") or "")

@@ -142,6 +142,8 @@ def _find_key(host: Host, facts: UnlockFacts) -> bytes | None:
     key = t.cast(bytes, node_keys.fitting_key(node_key, with_recovered_key(host, keys), attempted=_UNLOCK))
     facts.recovered = key not in keys
     facts.unlock_key_fingerprint = node_keys.fingerprint(key)
+    for warning in stored.skipped_checks:
+        host.warn(warning)
     if stored.raft is None:
         _require_no_entries_behind_damage(directory, node_key, key)
     return key

@@ -27,7 +27,7 @@ class Machine:
     def __init__(self):
         self.system, self.after_install, self.environment = {}, {}, None
         self.has_packages, self.is_distribution, self.done = True, True, []
-        self.crc32c, self.has_wheel, self.refreshes = True, True, 0
+        self.dnspython, self.has_wheel, self.refreshes = True, True, 0
 
     def refresh(self):
         self.refreshes += 1
@@ -37,14 +37,14 @@ class Machine:
 
     def install(self, names):
         self.system = self.after_install
-        self.crc32c |= "python3-crc32c" in names
+        self.dnspython |= bool({"python3-dnspython", "python3-dns"}.intersection(names))
         self.done.append("packages")
 
-    def has_crc32c(self, run, python):
-        return self.crc32c
+    def has_dnspython(self, run, python):
+        return self.dnspython
 
-    def add_crc32c(self, run, wheels):
-        self.crc32c = self.has_wheel
+    def add_dnspython(self, run, wheels):
+        self.dnspython = self.has_wheel
         return self.has_wheel
 
     def probe(self, run, python):
@@ -62,7 +62,7 @@ class Machine:
 @pytest.fixture
 def machine(monkeypatch):
     machine = Machine()
-    for name in ("probe", "build", "remove", "has_crc32c", "add_crc32c"):
+    for name in ("probe", "build", "remove", "has_dnspython", "add_dnspython"):
         monkeypatch.setattr(environment_builder, name, getattr(machine, name))
     monkeypatch.setattr(environment_builder, "has_venv", lambda: True)
     monkeypatch.setattr(private_environment, "unsafe_directory", lambda: None)
@@ -87,6 +87,8 @@ def machine(monkeypatch):
         ("auto", {"system": {**MISSING, **BROKEN}}, ["venv"]),
         ("auto", {"system": MISSING, "environment": {}}, []),
         ("auto", {"environment": MISSING}, ["venv"]),
+        ("auto", {"system": {"crc32c": "is not installed"}}, ["packages"]),
+        ("auto", {"system": {"crc32c": "is not installed"}, "has_packages": False}, ["venv"]),
         ("venv", {}, ["venv"]),
         ("packages", {"system": MISSING, "environment": {}}, ["packages", "remove"]),
     ],
@@ -110,21 +112,22 @@ def test_check_mode_then_two_runs(machine, run_module, method, state, expected):
         ({"environment": {}, "has_wheel": False}, False, []),
     ],
 )
-def test_crc32c_is_installed_where_it_exists_and_missed_nowhere(machine, run_module, state, is_installed, done):
-    vars(machine).update(state, crc32c=False)
+def test_dnspython_is_installed_where_it_exists_and_fails_no_run(machine, run_module, state, is_installed, done):
+    vars(machine).update(state, dnspython=False)
     run_module(main, check=True)
-    assert not machine.crc32c
+    assert not machine.dnspython
     first, second = run_module(main), run_module(main)
     assert (first.get("failed"), first["changed"], second["changed"]) == (None, is_installed, False)
-    assert (machine.crc32c, machine.done, machine.refreshes) == (is_installed, done, 0)
-    assert "crc32c" not in str([first["limitations"], first["problems"], first.get("warnings")])
+    assert (machine.dnspython, machine.done) == (is_installed, done)
+    assert ("dnspython could not be installed" in str(first["limitations"])) is not is_installed
 
 
-def test_a_user_without_root_goes_on_without_crc32c(machine, run_module, monkeypatch):
-    machine.crc32c = False
+def test_a_user_without_root_goes_on_without_dnspython(machine, run_module, monkeypatch):
+    machine.dnspython = False
     monkeypatch.setattr(prepare.os, "geteuid", lambda: 1000)
     result = run_module(main)
-    assert (result.get("failed"), result["changed"], machine.crc32c) == (None, False, False)
+    assert (result.get("failed"), result["changed"], machine.dnspython) == (None, False, False)
+    assert "dnspython could not be installed: installing needs root" in str(result["limitations"])
 
 
 @pytest.fixture

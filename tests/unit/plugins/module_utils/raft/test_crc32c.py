@@ -10,8 +10,6 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import crc32c as module
 
-BLOCK = 1024
-
 
 def by_definition(data: bytes, value: int = 0) -> int:
     register = value ^ 0xFFFFFFFF
@@ -20,13 +18,6 @@ def by_definition(data: bytes, value: int = 0) -> int:
         for dummy in range(8):
             register = register >> 1 ^ (0x82F63B78 if register & 1 else 0)
     return register ^ 0xFFFFFFFF
-
-
-@pytest.fixture(params=[False, True], ids=["plain Python", "package"])
-def implementation(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
-    if request.param and not module.HAS_CRC32C:
-        pytest.skip("the crc32c package is not installed")
-    monkeypatch.setattr(module, "HAS_CRC32C", request.param)
 
 
 # RFC 3720 B.4 and the usual check value.
@@ -40,15 +31,11 @@ def implementation(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPat
         (bytes(range(32)), 0x46DD794E),
     ],
 )
-@pytest.mark.usefixtures("implementation")
 def test_known_values(data: bytes, expected: int) -> None:
     assert module.crc32c(data) == expected
 
 
-@pytest.mark.parametrize(
-    "size", [0, 1, 7, 3 * BLOCK, *range(3 * BLOCK + 1, 3 * BLOCK + 6), 4 * BLOCK, 5 * BLOCK + 3, 100_001]
-)
-@pytest.mark.usefixtures("implementation")
+@pytest.mark.parametrize("size", [0, 1, 7, 100_001])
 def test_it_is_the_definition_for_any_size_and_seed(size: int) -> None:
     generator = random.Random(size)
     data = bytes(generator.getrandbits(8) for dummy in range(size))
@@ -56,7 +43,6 @@ def test_it_is_the_definition_for_any_size_and_seed(size: int) -> None:
     assert module.crc32c(data, seed) == by_definition(data, seed)
 
 
-@pytest.mark.usefixtures("implementation")
 def test_checksums_chain() -> None:
     data = bytes(range(256)) * 2048
     assert module.crc32c(data[300:], module.crc32c(data[:300])) == module.crc32c(data)

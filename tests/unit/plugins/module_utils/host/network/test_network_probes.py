@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.host.daemon_config import DaemonConfig
 from ansible_collections.quorate.swarm.plugins.module_utils.host.network import embedded_dns, firewall, gossip
-from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import overlay, probes
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts import overlay, probes, service_names
 from ansible_collections.quorate.swarm.plugins.module_utils.results.overlay import (
     AbsentPeer,
     OverlayInfo,
@@ -58,11 +58,34 @@ ANSWER = bytes.fromhex(
     ids=["found", "nxdomain", "truncated", "empty"],
 )
 def test_dns_answers(monkeypatch: pytest.MonkeyPatch, answer: bytes, addresses: list[str]) -> None:
+    monkeypatch.setattr("dns.entropy.random_16", lambda: 1)  # the ID of the query
     address, requests = serve(len(answer).to_bytes(2, "big") + answer)
     monkeypatch.setattr(embedded_dns, "SERVER", address)
     monkeypatch.setattr(embedded_dns, "socket_in", lambda namespace, *kind: socket.socket(*kind))
     assert embedded_dns.resolve(Path(), ["a..b", "x" * 64, "a.b"]) == {"a.b": addresses}
     assert requests == [bytes.fromhex(f"0015 0001 0100 0001 0000 0000 0000 {QUESTION}")]
+
+
+def test_a_closed_connection_is_no_address(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(embedded_dns, "SERVER", serve(b"")[0])
+    monkeypatch.setattr(embedded_dns, "socket_in", lambda namespace, *kind: socket.socket(*kind))
+    assert embedded_dns.resolve(Path(), ["a.b"]) == {"a.b": []}
+
+
+def test_a_silent_dns_server_is_asked_three_times(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(embedded_dns, "_TIMEOUT", 0.05)
+    monkeypatch.setattr(embedded_dns, "socket_in", lambda namespace, *kind: socket.socket(*kind))
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        monkeypatch.setattr(embedded_dns, "SERVER", server.getsockname())
+        assert embedded_dns.resolve(Path(), "abcd") == {"a": [], "b": [], "c": []}
+
+
+def test_without_dnspython_the_names_are_not_checked(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(embedded_dns, "HAS_DNSPYTHON", False)
+    engine = mock.Mock()
+    engine.call.return_value = {"Services": {"db": {"Tasks": [{"EndpointIP": "10.0.1.2"}]}}, "Containers": {"c": {}}}
+    result = service_names.probe_names(engine, "id", "net", [{"Id": "c"}])
+    assert (result.names, result.not_checked) == (None, "names on network net (dnspython is not installed)")
 
 
 @pytest.mark.parametrize(

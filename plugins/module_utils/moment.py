@@ -6,10 +6,14 @@
 from __future__ import annotations
 
 import calendar
+import datetime
+import functools
 import re
 import time
 
 _FORM = "%Y-%m-%dT%H:%M:%SZ"
+#: fromisoformat() drops nanoseconds, and on Python 3.9 takes neither them nor `Z`.
+_RFC_3339 = re.compile(r"([^.]{19})(?:\.(\d{1,9})\d*)?(Z|[+-]\d\d:\d\d)")
 #: Seconds by which the clocks of two hosts may differ without a word.
 _CLOCKS_DIFFER = 600
 
@@ -49,16 +53,28 @@ def has_expired(not_after: str | None, now: float) -> bool:
     return moment(not_after) <= now
 
 
-def seconds_of(timestamp: str) -> float:
-    """Convert an Engine API timestamp to Unix time; 0 if it is invalid.
-
-    Timestamps of local networks use the engine's time zone.
-    """
-    match = re.fullmatch(r"([^.]{19})(\.\d+)?(?:Z|([+-])(\d\d):(\d\d))", timestamp)
+def nanoseconds_of(timestamp: str) -> int:
+    """Convert a timestamp of the engine or of restic (RFC 3339, in any zone) to Unix time. Raises ValueError."""
+    match = _RFC_3339.fullmatch(timestamp)
     if match is None:
+        raise ValueError(f"{timestamp!r} is not a timestamp")
+    whole, fraction, zone = match.groups("")
+    return _whole_seconds(whole, zone) * 10**9 + int(fraction.ljust(9, "0"))
+
+
+@functools.lru_cache(maxsize=1024)
+def _whole_seconds(whole: str, zone: str) -> int:
+    if whole.startswith("0000"):  # restic replaces a year before 0 by 0, which Python lacks
+        whole = "0001-01-01T00:00:00"
+    return int(datetime.datetime.fromisoformat(whole + zone.replace("Z", "+00:00")).timestamp())
+
+
+def seconds_of(timestamp: str) -> float:
+    """Like nanoseconds_of(), but in seconds, and 0 if the timestamp is invalid."""
+    try:
+        return nanoseconds_of(timestamp) / 10**9
+    except ValueError:
         return 0.0
-    offset = int(f"{match[3]}1") * (int(match[4]) * 3600 + int(match[5]) * 60) if match[3] else 0
-    return moment(f"{match[1]}Z") + float(match[2] or 0) - offset
 
 
 def age_text(seconds: float) -> str:

@@ -24,7 +24,7 @@ from ..engine.services.purpose import is_declared_job
 from ..engine.services.running_tasks import by_service
 from ..engine.services.storage import LocalData, Policy, local_data
 from ..errors import Refused
-from ..moment import moment
+from ..moment import seconds_of
 from .current_copy import CurrentCopy, Evidence, TaskRun, current_copy, guess_chosen_slots
 from .first_run import FIRST_RUN, first_run_label
 from .node_map import Match, NodeMap
@@ -143,9 +143,9 @@ class DataLocator:
         self._labelled: dict[str, dict[str, int]] = collections.defaultdict(dict)
         for node in self._nodes.values():
             for label, value in node.labels.items():
-                if label.startswith(("quorate.swarm.data.", FIRST_RUN)) and _seconds(value):
+                if label.startswith(("quorate.swarm.data.", FIRST_RUN)) and (seconds := int(seconds_of(value))):
                     holder = self._present(node.id) or node.id
-                    self._labelled[label][holder] = max(_seconds(value), self._labelled[label].get(holder, 0))
+                    self._labelled[label][holder] = max(seconds, self._labelled[label].get(holder, 0))
         #: The services whose tasks use each copy now.
         self._users: dict[tuple[str, LocalData], set[str]] = collections.defaultdict(set)
         for service in workloads.services:
@@ -204,7 +204,7 @@ class DataLocator:
         return all(copy is not None and (copy.since or copy.is_empty) for copy in copies)
 
     def run_of(self, task: Task) -> TaskRun:
-        return TaskRun(task.node_id, _seconds(task.created), self._containers.get(task.id, 0))
+        return TaskRun(task.node_id, int(seconds_of(task.created)), self._containers.get(task.id, 0))
 
     def _of_slots(
         self, service: Json, runs: t.Mapping[int, t.Sequence[TaskRun]], nodes: t.Mapping[int, str]
@@ -409,11 +409,3 @@ def _claims_on(hosts: t.Mapping[str, HostStorage]) -> Claims:
 
 def _is_down(node: Node) -> bool:
     return node.state != "ready"
-
-
-def _seconds(timestamp: str) -> int:
-    """Seconds since 1970 of a time in UTC, as tasks and our labels have it; 0 if it is invalid."""
-    try:
-        return int(moment(f"{timestamp[:19]}Z"))
-    except ValueError:
-        return 0

@@ -6,12 +6,9 @@
 from __future__ import annotations
 
 import contextlib
-import datetime
-import functools
 import itertools
 import marshal
 import os
-import re
 import stat
 import tempfile
 import typing as t
@@ -19,6 +16,7 @@ import zlib
 from pathlib import Path
 
 from ...host.disk import require_reserve
+from ...moment import nanoseconds_of
 from ...parsing.excludes import NOTHING, Excludes
 from ..files.trees import OWN_PREFIX
 from ..volumes.progress import line_by_line
@@ -31,7 +29,6 @@ _BATCH = 4096
 _IN_MEMORY = 16 << 20
 #: Entries of a tree that a backup reads for the time of its last change.
 _SAMPLE = 1000
-_TIME = re.compile(r"(.{19})\.?(\d*)(.+)")
 
 #: A path from the root of a tree, which has the empty one, and its status.
 Entry = tuple[bytes, os.stat_result]
@@ -156,21 +153,8 @@ def read_snapshot(repository: DataRepository, snapshot: str, take: t.Callable[[S
         node = parse_listed_node(line)
         if node:
             path = node["path"][1:].partition("/")[2].encode()
-            mtime = _nanoseconds(node["mtime"])
-            ctime = _nanoseconds(node["ctime"])
+            mtime = nanoseconds_of(node["mtime"])
+            ctime = nanoseconds_of(node["ctime"])
             take(StoredEntry(path, node["type"], node.get("size", 0), mtime, ctime, node.get("inode", 0)))
 
     repository.list_tree(snapshot, (), line_by_line(parse))
-
-
-@functools.lru_cache(maxsize=64)
-def _nanoseconds(text: str) -> int:
-    whole, fraction, zone = t.cast("re.Match[str]", _TIME.fullmatch(text)).groups()
-    return _seconds(whole, zone) * 10**9 + int(fraction.ljust(9, "0"))
-
-
-@functools.lru_cache(maxsize=1024)
-def _seconds(whole: str, zone: str) -> int:
-    # restic replaces a year before 0 by 0, which Python lacks.
-    moment = datetime.datetime.fromisoformat(max(whole, "0001-01-02T00:00:00") + zone.replace("Z", "+00:00"))
-    return int(moment.timestamp())

@@ -22,7 +22,7 @@ from ...engine.client import Engine
 from ...engine.services.registry_service import is_registry_cache
 from ...engine.services.storage import AnonymousVolume
 from ...errors import EngineError
-from ...moment import moment
+from ...moment import nanoseconds_of
 from ...workloads.workload import volumes_of
 
 _TASK_LABEL = "com.docker.swarm.task.id"
@@ -85,7 +85,7 @@ def _written_files(root: str, container: Json, details: Json) -> t.Iterator[str]
 
     The engine copies the image's files before it starts the container, and keeps their modification times.
     """
-    started = moment(f"{details['State']['StartedAt'][:19]}Z") + 1
+    started = nanoseconds_of(details["State"]["StartedAt"]) // 10**9 + 1
     pending = os.listdir(root)
     while pending:
         relative = pending.pop()

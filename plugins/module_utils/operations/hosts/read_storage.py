@@ -19,7 +19,7 @@ from ...engine.client import PATIENT, Engine
 from ...engine.services.host_storage import HostStorage, TaskContainer
 from ...errors import Unreachable, Unsettled
 from ...module import Host
-from ...moment import moment
+from ...moment import nanoseconds_of
 from ...parsing.json_documents import read_json
 from ...workloads.workload import shared_storage, volumes_of
 
@@ -107,7 +107,7 @@ def _stored_containers(root: Path) -> t.Iterator[TaskContainer]:
     for path in sorted(root.glob("containers/*/config.v2.json")):
         with contextlib.suppress(OSError, ValueError):  # the engine skips a damaged container too
             config = read_json(path, shape)
-            created = int(moment(f"{config['Created'][:19]}Z"))
+            created = nanoseconds_of(config["Created"]) // 10**9
             found = _container(config["Config"]["Labels"] or {}, created, running=False)
             if found is not None and config["HasBeenStartedBefore"]:
                 yield found

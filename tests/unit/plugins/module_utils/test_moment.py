@@ -12,6 +12,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.moment import (
     days_since,
     moment,
     moment_text,
+    nanoseconds_of,
+    seconds_of,
 )
 
 
@@ -33,3 +35,30 @@ def test_the_current_time() -> None:
 def test_another_form_is_an_error(text: str) -> None:
     with pytest.raises(ValueError):
         moment(text)
+
+
+#: The expected values are those of GNU date: date -d TEXT +%s%N.
+@pytest.mark.parametrize(
+    ("text", "nanoseconds"),
+    [
+        ("2026-01-31T02:03:04Z", 1769824984_000000000),
+        ("2026-01-31T02:03:04.123456789Z", 1769824984_123456789),
+        ("2026-01-31T07:33:04.5+05:30", 1769824984_500000000),
+        ("2026-01-30T22:33:04.01-03:30", 1769824984_010000000),
+        ("0001-01-01T00:00:00Z", -62135596800_000000000),
+    ],
+)
+def test_timestamps_of_the_engine_and_of_restic(text: str, nanoseconds: int) -> None:
+    assert nanoseconds_of(text) == nanoseconds
+    assert seconds_of(text) == pytest.approx(nanoseconds / 1e9, abs=1e-6, rel=0)
+
+
+def test_the_year_zero_of_restic_is_long_ago() -> None:
+    assert nanoseconds_of("0000-06-01T00:00:00+00:53") < nanoseconds_of("0002-01-01T00:00:00Z")
+
+
+@pytest.mark.parametrize("text", ["", "2026-01-31T02:03:04", "2026-02-30T00:00:00Z", "the day before todayZ"])
+def test_an_invalid_timestamp(text: str) -> None:
+    assert seconds_of(text) == 0
+    with pytest.raises(ValueError):
+        nanoseconds_of(text)

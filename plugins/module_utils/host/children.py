@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import functools
 import signal
 import typing as t
@@ -13,10 +14,6 @@ _PR_SET_PDEATHSIG = 1
 
 
 def ending_with_parent(death_signal: signal.Signals) -> t.Callable[[], object] | None:
-    """A `preexec_fn` with which the child gets a signal when the thread that started it ends. None where prctl() is missing."""
-    try:
-        import ctypes  # some builds of Python lack it
-
-        return functools.partial(ctypes.CDLL(None).prctl, _PR_SET_PDEATHSIG, ctypes.c_ulong(death_signal))
-    except (ImportError, AttributeError):
-        return None
+    """Return a `preexec_fn` with which the child gets a signal when the thread that started it ends. None on macOS."""
+    prctl = getattr(ctypes.CDLL(None), "prctl", None)
+    return functools.partial(prctl, _PR_SET_PDEATHSIG, ctypes.c_ulong(death_signal)) if prctl else None

@@ -8,7 +8,7 @@ The system call keeps the options, which may have a password, out of any command
 
 from __future__ import annotations
 
-import errno
+import ctypes
 import functools
 import os
 import typing as t
@@ -58,10 +58,6 @@ def _enter_own_namespace() -> None:
 
 
 def _call(name: str, *arguments: str | int) -> None:
-    try:
-        import ctypes  # some builds of Python lack it
-    except ImportError:
-        raise OSError(errno.ENOSYS, "this Python lacks the module ctypes") from None
     converted = [
         os.fsencode(argument) if isinstance(argument, str) else ctypes.c_ulong(argument) for argument in arguments
     ]

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import bz2
 import gzip
+import lzma
 import shutil
 import subprocess
 import tarfile
@@ -24,11 +25,6 @@ from . import limits
 from .reader import DIRECTORY, FILE, ArchiveMember, FileReader
 from .signatures import Format
 from .tar_input import TarInput
-
-try:
-    import lzma
-except ImportError:  # a Python that was built without it
-    lzma = None  # type: ignore[assignment]
 
 _KINDS = {
     tarfile.REGTYPE: FILE,
@@ -49,10 +45,7 @@ class TarStream(FileReader):
     """A tar file, plain or compressed. Raises MissingLibrary when it cannot be decompressed on this host."""
 
     # IndexError: a sparse header is cut short.
-    _damage = (
-        *(tarfile.TarError, EOFError, OSError, ValueError, IndexError, zlib.error),
-        *([lzma.LZMAError] if lzma else []),
-    )
+    _damage = (tarfile.TarError, EOFError, OSError, ValueError, IndexError, zlib.error, lzma.LZMAError)
 
     def __init__(self, path: Path, compression: Format) -> None:
         super().__init__(path)
@@ -105,9 +98,6 @@ class TarStream(FileReader):
         if compression is Format.ZSTD:
             return self._through_zstd()
         library: t.Any = {Format.GZIP: gzip, Format.BZIP2: bz2, Format.XZ: lzma}[compression]
-        if library is None:
-            cause = "this Python has no lzma module"
-            raise MissingLibrary(f"read the archive {self.path}", cause, "Recompress it with gzip")
         return t.cast("t.IO[bytes]", library.open(self._file))
 
     def _through_zstd(self) -> t.IO[bytes]:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import concurrent.futures
+import ctypes
 import os
 import socket
 from pathlib import Path
@@ -22,10 +23,6 @@ def socket_in(namespace: Path, family: int, kind: int, protocol: int = 0) -> soc
     """
 
     def create() -> socket.socket:
-        try:
-            import ctypes  # some builds of Python lack it
-        except ImportError as error:
-            raise OSError(str(error)) from error
         with open(namespace, "rb") as file:
             if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), _CLONE_NEWNET) != 0:
                 raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))

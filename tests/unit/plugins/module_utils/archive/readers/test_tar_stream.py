@@ -307,12 +307,6 @@ def test_no_file(tmp_path: Path) -> None:
         open_reader(tmp_path / "fifo")
 
 
-def test_python_without_lzma(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    monkeypatch.setattr(tar_stream, "lzma", None)
-    with pytest.raises(MissingLibrary, match="lzma"):
-        read(lzma.compress(PLAIN), tmp_path)
-
-
 @pytest.mark.parametrize(("name", "normal"), [("a/b.c", True), ("..a", True), ("", False), ("a/", False)])
 def test_is_normal(name: str, normal: bool) -> None:
     assert is_safe_path(name) is normal

@@ -14,7 +14,7 @@ from ..errors import TimedOut
 from ..wait import wait_for
 
 
-def try_lock(file: t.IO[bytes], kind: int = fcntl.LOCK_EX) -> bool:
+def try_lock(file: t.IO[t.Any] | int, kind: int = fcntl.LOCK_EX) -> bool:
     """Lock a file without blocking. Returns False if another process holds a conflicting lock."""
     try:
         fcntl.flock(file, kind | fcntl.LOCK_NB)

@@ -23,6 +23,7 @@ from pathlib import Path
 from ..data.files.trees import remove_tree
 from ..errors import Refused
 from ..host.disk import replace_file
+from ..host.file_lock import try_lock
 from ..host.software.requirements import missing_requirement
 from ..parsing.json_documents import read_json
 from ..wait import wait_for
@@ -96,9 +97,7 @@ class Session:
     def worker(self) -> int:
         """The process group of the worker; 0 if none runs."""
         with contextlib.suppress(FileNotFoundError), open(self.directory / _WORKER, "rb") as lock:
-            try:
-                fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
-            except BlockingIOError:
+            if not try_lock(lock, fcntl.LOCK_SH):
                 return int(lock.read() or 0)
         return 0
 

@@ -9,7 +9,6 @@ The files are assembled in a private workspace on the same file system, and get 
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import os
 import tempfile
 import typing as t
@@ -23,6 +22,7 @@ from ...data.volumes.workspace import Workspace
 from ...errors import Refused
 from ...host.critical import uninterrupted
 from ...host.disk import sync_directory
+from ...host.file_lock import try_lock
 from ...host.mounts import is_within
 
 _UNFINISHED = f"{trees.OWN_PREFIX}unfinished-"
@@ -66,11 +66,9 @@ class NewEntry:
     def _lock_directory(self) -> t.Iterator[None]:
         descriptor = os.open(self._directory, os.O_RDONLY | os.O_DIRECTORY)
         try:
-            try:
-                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
+            if not try_lock(descriptor):
                 cause = "another restore is writing to that directory"
-                raise Refused(self._attempted, cause, "Wait for it, or choose another directory") from None
+                raise Refused(self._attempted, cause, "Wait for it, or choose another directory")
             yield
         finally:
             os.close(descriptor)

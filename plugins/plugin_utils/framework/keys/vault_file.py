@@ -8,10 +8,8 @@ written, and never by two runs at once.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import os
 import re
-import time
 import typing as t
 from pathlib import Path
 
@@ -22,7 +20,9 @@ from ansible.utils.display import Display
 
 from ....module_utils.errors import BadEscrow
 from ....module_utils.host.disk import sync_directory
+from ....module_utils.host.file_lock import try_lock
 from ....module_utils.parsing.text import saved_lines
+from ....module_utils.wait import watch
 
 Secrets = t.Sequence[tuple[str, t.Any]]
 #: Bytes in a block of AES. Ansible Vault pads the content to whole blocks.
@@ -61,7 +61,6 @@ class VaultFile:
         The lock is a second file beside it, which stays: if it were removed, two runs could hold a lock each.
         """
         attempted = f"lock {self.path}"
-        end = time.monotonic() + timeout
         try:
             lock = os.open(self.path.with_name(f".{self.path.name}.lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
         except OSError as error:
@@ -69,17 +68,9 @@ class VaultFile:
             if not isinstance(error, FileNotFoundError):
                 remedy = f"Run Ansible as a user who can write to {self.path.parent} and its lock file"
             raise BadEscrow(attempted, error.strerror or str(error), remedy) from None
-        with open(lock, "wb"):
-            while True:
-                try:
-                    fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                    break
-                except BlockingIOError:
-                    if time.monotonic() >= end:
-                        raise BadEscrow(
-                            attempted, "another run holds the lock", "Run again when that run has finished"
-                        ) from None
-                    time.sleep(0.1)
+        with open(lock, "wb") as file:
+            if not watch(lambda: try_lock(file), bool, first=False, timeout=timeout):
+                raise BadEscrow(attempted, "another run holds the lock", "Run again when that run has finished")
             yield
 
     def read(self) -> str | None:

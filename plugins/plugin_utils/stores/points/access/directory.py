@@ -21,6 +21,7 @@ from pathlib import Path
 
 from .....module_utils.errors import CopyFailed, Refused, SwarmError
 from .....module_utils.host.disk import sync_directory
+from .....module_utils.host.file_lock import try_lock
 from .....module_utils.listing import size_text
 from .....module_utils.restic.proof import NO_SPACE
 from .....module_utils.restic.restic_program import REBUILD_INDEX, ResticFailed, ResticProgram, parse_reply
@@ -202,9 +203,7 @@ def tidy(path: Path, restic_of: t.Callable[[str], ResticProgram]) -> list[str]:
     warnings: list[str] = []
     try:
         with _take_turn(path), _upload_lock(path) as lock:
-            try:
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
+            if not try_lock(lock):
                 return []
             uploads = {record: record.stat().st_mtime - _ROUNDING for record in path.glob(f"{_UPLOAD}*")}
             stores = stores_in_directory(path)

@@ -17,7 +17,7 @@ from ansible.template import Templar
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options, flow, is_plain
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options, is_plain, yaml_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import missing_confirmation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.confirming_command import repeated_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.default_output import (
@@ -231,7 +231,7 @@ def _confirmation(operation: str, pinned: Json, commands: PrintedCommands) -> Ne
     variable = f"{operation}_confirmed"
     if commands.is_job:
         lines = [f"{variable}: true"]
-        lines += [f"{name}: {value if is_plain(value) else flow(value)}" for name, value in pinned.items()]
+        lines += [f"{name}: {value if is_plain(value) else yaml_value(value)}" for name, value in pinned.items()]
         return NextStep("carry out the plan, launch a job with the same limit and variables, and", "\n".join(lines))
     options = as_options({**pinned, variable: "true"})
     if command := repeated_command(context.CLIARGS, commands.access_options()):

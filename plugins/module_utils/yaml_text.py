@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write values for an inventory or a command line. Text from users and hosts never becomes a template."""
+"""Write values for a command line or a job. Text from users and hosts never becomes a template."""
 
 from __future__ import annotations
 
@@ -11,38 +11,15 @@ import shlex
 import typing as t
 
 
-class Template(str):
-    """Text of our own that Ansible is meant to render."""
-
-    @classmethod
-    def of(cls, variable: str) -> Template:
-        return cls(f"{{{{ {variable} }}}}")
+def yaml_value(value: object) -> str:
+    """Write a value as one line of YAML that Ansible does not render. It is JSON, because nodes have no PyYAML."""
+    text = json.dumps(value, ensure_ascii=False)
+    return f"!unsafe {text}" if re.search(r"\{[{%#]", text) else text
 
 
-def flow(value: t.Any) -> str:
-    """A value as one line of YAML."""
-    if isinstance(value, dict):
-        return "{" + ", ".join(f"{key_text(key)}: {flow(entry)}" for key, entry in value.items()) + "}"
-    if isinstance(value, list):
-        return f"[{', '.join(map(flow, value))}]"
-    is_unsafe = isinstance(value, str) and not isinstance(value, Template) and "{" in value
-    return f"{'!unsafe ' if is_unsafe else ''}{json.dumps(value, ensure_ascii=False)}"
-
-
-def key_text(key: str) -> str:
-    is_word = re.fullmatch(r"(?!(yes|no|on|off|true|false|null)$)[a-z][\w.-]*", key, re.IGNORECASE)
-    return key if is_word else json.dumps(key)
-
-
-def block(values: t.Mapping[str, t.Any], indent: str, width: int) -> t.Iterator[str]:
-    """A dictionary as lines of YAML. A nested dictionary gets a single line if that fits the width."""
-    for key, value in values.items():
-        line = f"{indent}{key_text(key)}: {flow(value)}"
-        if len(line) <= width or not isinstance(value, dict):
-            yield line
-        else:
-            yield f"{indent}{key_text(key)}:"
-            yield from block(value, f"{indent}  ", width)
+def flow(variables: t.Mapping[str, object]) -> str:
+    """Write variables as one argument for -e."""
+    return "{" + ", ".join(f"{name}: {yaml_value(value)}" for name, value in variables.items()) + "}"
 
 
 def as_options(variables: t.Mapping[str, object]) -> str:

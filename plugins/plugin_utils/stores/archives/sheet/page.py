@@ -15,13 +15,14 @@ from ansible.release import __version__ as ansible_version
 from .....module_utils.encoding import Json
 from .....module_utils.host.id_ranges import NOT_REMAPPED, setup_for
 from .....module_utils.version import COLLECTION_VERSION
-from .....module_utils.yaml_text import Template, as_options, block, flow, key_text
+from .....module_utils.yaml_text import as_options
 from ....framework.output.plan_display import printable
 from ....framework.planning.decoding import decode
 from ....framework.settings.resolver import Settings
 from ...points.point.readiness import Readiness
 from ...points.readiness.wording import gap_text, headline
 from .facts import SheetNode, SwarmFacts
+from .inventory_text import Template, block, entry
 from .site import Secret, Site
 
 _WIDTH = 110
@@ -127,17 +128,17 @@ class _SheetPage:
         for group, nodes in (("swarm_managers", self._managers), ("swarm_workers", workers)):
             yield from (f"{group}:", "  hosts:") if nodes else ()
             for node in nodes:
-                host = f"{key_text(self._name(node))}: {flow({'ansible_host': node.ssh_address})}"
+                host = entry(self._name(node), {"ansible_host": node.ssh_address})
                 yield f"    {host}  # node {node.hostname} at {node.address}, engine {node.engine}"
         yield "all:"
         if stores := sorted({archive["swarm_archive_on"] for archive in self._site.archives} - {"localhost"}):
-            yield f"  hosts: {flow({host: {} for host in stores})}"
+            yield f"  {entry('hosts', {host: {} for host in stores})}"
         yield "  vars:"
         yield from block(self._variables(), "    ", _WIDTH)
         if self._site.repositories:
             names = (f"{name} ({own})" if own else name for name, own in self._site.repositories.items())
-            chosen = flow([Template.of(self._site.first_choice)])
-            yield f"    swarm_data_copies: {chosen}  # read one of: {', '.join(names)}"
+            chosen = entry("swarm_data_copies", [Template.of(self._site.first_choice)])
+            yield f"    {chosen}  # read one of: {', '.join(names)}"
             yield '    swarm_data_use_copy: "1"'
         yield "END"
 

@@ -11,6 +11,7 @@ import pytest
 from ansible.module_utils.common.validation import check_type_dict, check_type_list
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
+from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
@@ -31,6 +32,13 @@ def test_ansible_reads_lists_and_dictionaries_as_they_were(value):
     dummy, argument = shlex.split(as_options({"name": value}))
     given = DataLoader().load(argument) if argument.startswith("{") else parse_kv(argument)
     assert (check_type_list if isinstance(value, list) else check_type_dict)(given["name"]) == value
+
+
+@pytest.mark.parametrize("value", ["{{ 7 * 7 }}", ["a b", "{% raw %}"], {"a": ["{# b #}", "1"], "{{ c }}": 2}])
+def test_ansible_renders_no_value_of_a_printed_option(value):
+    dummy, argument = shlex.split(as_options({"name": value}))
+    given = DataLoader().load(trust_as_template(argument))
+    assert Templar().template(given) == {"name": value}
 
 
 @pytest.mark.parametrize(

@@ -35,7 +35,8 @@ class PrivateAction(ActionBase):
     """
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> t.Any:
-        keep_default_connection()
+        if self._task.loop is not None:
+            keep_default_connection(self._task)
         return super().run(tmp, task_vars)
 
     def _execute_module(self, *args: t.Any, **keywords: t.Any) -> t.Any:

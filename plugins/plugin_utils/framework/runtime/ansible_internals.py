@@ -16,8 +16,8 @@ import threading
 import traceback
 import typing as t
 
+from ansible import context
 from ansible.errors import AnsibleFileNotFound, AnsibleUndefinedVariable
-from ansible.executor.task_executor import TaskExecutor
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.connection import ConnectionBase
 from ansible.plugins.loader import strategy_loader
@@ -154,13 +154,20 @@ def nonlinear_strategy(plugin: t.Any) -> str:
 # -- running modules ---------------------------------------------------------------------------------------------------
 
 
-def keep_default_connection() -> None:
-    """Let each later item of this task's loop choose its connection anew. It affects only the process of this task.
+def keep_default_connection(task: t.Any) -> None:
+    """Make the connection that a looping task was given the `ansible_connection` of each host that has none.
 
     ansible-core 2.22 makes the connection of an item the default of the next (TaskExecutor._run_loop). After an item that
     is delegated to localhost, one for a host without ansible_connection would run on the controller, and report success.
+    Only this task sees the variable, because each task has a process with its own copy of the inventory.
     """
-    TaskExecutor._update_task_connection = lambda executor, task=None: None
+    manager = task.get_variable_manager()
+    all_hosts = manager._inventory.groups["all"]
+    name = "ansible_connection"
+    if name not in all_hosts.get_vars() and name not in manager.get_vars(play=task.get_play(), task=task):
+        # By now, task.connection is that of the current item. The inherited one is a sentinel if nothing sets it.
+        given = task.get_ds().get("connection") or task._get_parent_attribute("connection", omit=True)
+        all_hosts.set_variable(name, given if isinstance(given, str) else context.CLIARGS["connection"])
 
 
 def keep_remote_tmp(plugin: t.Any) -> None:
@@ -176,13 +183,13 @@ def remove_remote_tmp(plugin: t.Any) -> None:
 @contextlib.contextmanager
 def hide_raw_output(plugin: t.Any) -> t.Iterator[None]:
     """Hide the module's raw output, which the ssh connection prints with -vvv."""
-    context = plugin._connection._play_context
-    before = context.no_log
-    context.no_log = True
+    play_context = plugin._connection._play_context
+    before = play_context.no_log
+    play_context.no_log = True
     try:
         yield
     finally:
-        context.no_log = before
+        play_context.no_log = before
 
 
 class ConnectionTimeout(BaseException):

@@ -245,7 +245,9 @@ class _Reader:
             try:
                 if keys:
                     return raft_store.contents(self._directory, keys)
-                return raft_store.position(self._directory, checksums=crc32c.HAS_CRC32C)
+                if crc32c.HAS_CRC32C:
+                    return raft_store.position(self._directory)
+                return raft_store.position(self._directory, checksums=False)
             except (BadArchive, MissingLibrary) as error:
                 if not attempts or isinstance(error, MissingLibrary):
                     self.problems.append(error)

@@ -13,7 +13,7 @@ from ...engine.client import PATIENT, QUICK
 from ...engine.model import LocalState
 from ...engine.quorum import QuorumHealth, majority
 from ...engine.survey import DECISIVE, survey
-from ...errors import EngineError, NotAManager, Refused, SwarmError, Unreachable, Unsettled
+from ...errors import EngineError, MissingLibrary, NotAManager, Refused, SwarmError, Unreachable, Unsettled
 from ...file_names import NODE_KEY
 from ...host.critical import Steps
 from ...module import Host
@@ -153,6 +153,8 @@ def _require_no_entries_behind_damage(directory: Path, node_key: node_keys.NodeK
     """Refuse a log that the engine would cut in the middle. It may cut the torn end that a power failure leaves."""
     try:
         saved = salvage(directory, node_keys.raft_keys(node_key, key))
+    except MissingLibrary:  # the damage is certain, and only its extent is unknown
+        raise
     except SwarmError:
         return
     if saved.drops_committed or (saved.gaps and saved.is_lossless):

@@ -14,6 +14,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import writing
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import crc32c
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo, DrillResult
 from ansible_collections.quorate.swarm.plugins.module_utils.results.manifest import Manifest, SwarmObjects
 from ansible_collections.quorate.swarm.plugins.module_utils.state import facts as state_facts
@@ -270,3 +271,12 @@ def test_the_listed_directory_is_returned(archives: list[Path], run_module: RunM
 def test_connection_options_of_the_action_group(archives: list[Path], run_module: RunModule, tmp_path: Path) -> None:
     defaults = {"docker_host": f"unix://{tmp_path}/no.sock", "api_version": "1.41", "tls": False}
     assert run_module(module.main, archive=str(archives[0]), **defaults)["archives"][0]["good"]
+
+
+def test_a_host_without_crc32c_passes_no_verdict_on_an_archive(
+    locked: Path, run_module: RunModule, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(crc32c, "HAS_CRC32C", False)
+    result = run_module(module.main, archive=str(locked), level="raft", unlock_keys=[unlock_key()])
+    assert (result["error"], result.get("archives")) == ("missing_library", None)
+    assert "crc32c is not installed" in result["msg"]

@@ -12,7 +12,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, MissingLibrary, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import crc32c
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.objects import creation
@@ -136,3 +137,11 @@ def test_the_key_is_found_after_the_raft_key_was_replaced(tmp_path: Path, monkey
     monkeypatch.setattr(raft_store, "contents", unreadable)
     monkeypatch.setattr(kept_key, "salvage", unreadable)
     assert kept_key.lost_key(state, []) == NEW
+
+
+def test_a_missing_library_does_not_pass_for_a_wrong_key(state: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    kept_key.keep(state)
+    rotate(state, monkeypatch, store=lambda directory, keys: crc32c.crc32c(b""))
+    monkeypatch.setattr(crc32c, "HAS_CRC32C", False)
+    with pytest.raises(MissingLibrary, match="crc32c"):
+        kept_key.lost_key(state, [KEY])

@@ -47,7 +47,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups i
     state_copy,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups.resumption import Resumption
-from ansible_collections.quorate.swarm.plugins.module_utils.raft import seal, wal
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import crc32c, seal, wal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates
 from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
@@ -1277,3 +1277,10 @@ def test_a_lost_quorum_is_reported_without_waiting_for_the_swarm_to_settle(world
     began = clock.now
     refused(world, QuorumLost, wait_timeout=600)
     assert clock.now - began < 600
+
+
+def test_a_missing_crc32c_is_told_before_the_engine_stops(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(crc32c, "HAS_CRC32C", False)
+    with pytest.raises(MissingLibrary, match="Install python3-crc32c"):
+        world.make()
+    assert world.effects == []

@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.operations.hosts.sta
     require_startable,
     start_problems,
 )
-from ansible_collections.quorate.swarm.plugins.module_utils.raft import store, wal
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import crc32c, store, wal
 from ansible_collections.quorate.swarm.plugins.module_utils.results.info import CONFIGURATION
 from ansible_collections.quorate.swarm.plugins.module_utils.state import certificates
 from ansible_collections.quorate.swarm.tests.unit import real_states
@@ -237,3 +237,10 @@ def test_an_engine_that_may_accept_nftables_gets_a_warning_until_it_runs_with_th
     warnings = []
     assert start_problems(machine.as_seen(warnings=warnings)) == []
     assert bool(warnings) == warns
+
+
+def test_a_manager_without_crc32c_gets_a_warning_and_no_alarm(machine, monkeypatch):
+    monkeypatch.setattr(crc32c, "HAS_CRC32C", False)
+    warnings = []
+    assert start_problems(machine.as_seen(warnings=warnings)) == []
+    assert "not checked: crc32c is not installed" in warnings[0]

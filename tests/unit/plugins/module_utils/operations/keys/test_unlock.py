@@ -28,7 +28,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.module import Host
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.keys import unlock as module
-from ansible_collections.quorate.swarm.plugins.module_utils.raft import seal
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import crc32c, seal
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import store as raft_store
 from ansible_collections.quorate.swarm.plugins.module_utils.state import kept_key
 from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
@@ -387,3 +387,24 @@ def test_only_the_torn_end_of_a_log_is_left_to_the_engine(tmp_path, api, monkeyp
     else:
         with pytest.raises(Refused, match=r"quorate\.swarm\.repair"):
             run(host, unlock_key_text(state.unlock_key), check=True)
+
+
+@pytest.mark.parametrize("is_damaged", [False, True])
+def test_without_crc32c_only_a_visibly_damaged_log_is_refused(tmp_path, api, monkeypatch, is_damaged):
+    real_states.use_small_segments(monkeypatch)
+    monkeypatch.setattr(crc32c, "HAS_CRC32C", False)
+    host = FakeHost(tmp_path / "docker", api).join(unlock_key=UNLOCK_KEY)
+    host.unlocked = False
+    shutil.rmtree(tmp_path / "docker/swarm")
+    state = real_states.lay_out("28.5-locked", tmp_path / "docker/swarm")
+    warnings = []
+    options = {"check": True, "warnings": warnings}
+
+    if is_damaged:
+        with open(state.segment, "r+b") as file:
+            file.write(bytes(4096))
+        with pytest.raises(MissingLibrary, match=r"crc32c is not installed.*quorate\.swarm\.prepare"):
+            run(host, unlock_key_text(state.unlock_key), **options)
+    else:
+        assert run(host, unlock_key_text(state.unlock_key), **options)["outcome"] == "unlocked"
+        assert "checksums of the raft store: crc32c is not installed" in warnings[0]

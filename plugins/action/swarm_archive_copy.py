@@ -27,6 +27,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.arch
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.ansible_internals import (
     keep_remote_tmp,
     remove_remote_tmp,
@@ -70,6 +71,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.tran
 class ActionModule(PrivateAction):
     """Encrypts or decrypts the archive, sends it to the host, and runs the module there."""
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         disable_become_on_controller(self, task_vars)

@@ -14,6 +14,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.choice import is_latest, is_path
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ansible_collections.quorate.swarm.plugins.module_utils.archive.places import names_place
@@ -23,13 +24,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.parsing.destinations
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.paths import parse_path
 from ansible_collections.quorate.swarm.plugins.module_utils.parsing.text import unquoted
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import FetchedArchive
-from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.archive_transfer import (
     download,
     host_of_task,
     runs_on_controller,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.ansible_internals import keep_remote_tmp
@@ -50,6 +51,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.shar
 class ActionModule(PrivateAction):
     """Runs the module, and fetches the file that it has prepared."""
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         disable_become_on_controller(self, task_vars)
@@ -131,7 +133,7 @@ def _location_hint(here: str, to: str) -> str:
         return f"That directory is on {here}."
     if to in ("", "localhost"):
         return "That directory is on the controller."
-    return f"That directory is on the controller. To look on {to}, add {as_options({'swarm_archive_on': to})}"
+    return f"That directory is on the controller. To look on {to}, add {say.options({'swarm_archive_on': to})}"
 
 
 def _with_controller_paths(options: Json, archive: str) -> Json:

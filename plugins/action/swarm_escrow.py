@@ -19,6 +19,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.escrow impor
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow import Escrow, escrow_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow_entries import merge_entries
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
 
 ARGUMENTS: dict[str, t.Any] = {
@@ -35,6 +36,7 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         settings = Settings.of(self, task_vars)

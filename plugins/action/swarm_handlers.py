@@ -11,6 +11,7 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, failure
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
 
 
@@ -19,6 +20,7 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(argument_spec={"tasks_file": {"type": "path", "required": True}})

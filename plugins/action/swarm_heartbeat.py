@@ -12,6 +12,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.heartbeat import Signal, monitor_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.heartbeat_verdict import (
@@ -43,6 +44,7 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = {**super().run(tmp, task_vars), "changed": False}
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)

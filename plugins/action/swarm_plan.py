@@ -15,10 +15,16 @@ from ansible.errors import AnsibleActionFail, AnsibleError, AnsibleTemplatePlugi
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
-from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
+from ansible_collections.quorate.swarm.plugins.module_utils import say
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options, is_plain, yaml_value
+from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import is_plain, yaml_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import missing_confirmation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import (
+    context_of,
+    renders_messages,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.confirming_command import repeated_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.default_output import (
     VERDICT_FOLLOWS,
@@ -55,7 +61,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.p
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.play_shape import Attendance
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.printed_commands import PrintedCommands
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import BORROWED, Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import HOST_VARIABLES, SHARED_ROLE
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.spelling import (
@@ -81,6 +86,7 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
@@ -96,7 +102,7 @@ class ActionModule(ActionBase):
             check_extra_vars(settings)
         except AnsibleTemplatePluginError as error:
             return self._print(Digest(), {**result, "failed": True, "msg": str(error)}, task_vars)
-        commands = PrintedCommands(self, task_vars, lambda: settings.get("swarm_data_use_copy"))
+        commands = PrintedCommands(self, task_vars)
         names = Digest()
         attendance = Attendance.of(settings) if phase.scope is Scope.PLAY else Attendance()
         advice = ""
@@ -106,35 +112,36 @@ class ActionModule(ActionBase):
                 advice = attendance.check_managers(settings, play.hosts)
             play.command = "" if commands.is_job else repeated_command(context.CLIARGS, commands.access_options())
             names = names_of(play)
-            with commands.for_ad_hoc_commands():
-                plan = phase.decide(play)
+            plan = phase.decide(play)
         except SwarmError as error:
-            refusal = {**failure(error), "msg": f"{error}\n{advice}".rstrip()}
-            return self._print(names, {**result, **commands.complete_result(refusal)}, task_vars)
+            refusal = {**failure(error), "msg": say.text(t"{error}\n{advice}").rstrip()}
+            return self._print(names, {**result, **refusal}, task_vars)
         if play.settings and play.settings.borrowed:
             result[BORROWED] = {"run": settings.run, "hosts": play.settings.borrowed}
         if plan.failures and advice:
             plan.failures = [*plan.failures, advice]
         shown = present(operation, plan, play)
-        digest = digest_of(plan, names, shown.heading, commands.complete, is_verbose=play.is_verbose)
+        digest = digest_of(plan, names, shown.heading, is_verbose=play.is_verbose)
         if play.is_step:
             is_confirmed = not play.check and not missing_confirmation(settings)
             digest.mark_as_intermediate(is_quiet=is_confirmed and not play.is_verbose)
         if shown.result.get(CONFIRMATION_REQUIRED):
             digest.awaits_confirmation = True
             digest.next_step = _confirmation(operation, plan.pinned, commands)
-        return self._print(digest, {**result, **commands.complete_result(shown.result)}, task_vars)
+        return self._print(digest, {**result, **shown.result}, task_vars)
 
     def _print(self, digest: Digest, result: Json, task_vars: t.Mapping[str, t.Any]) -> Json:
         """Print a digest, or pass it on to the summary callback. Return the result of the task."""
+        of_task = context_of(self, task_vars)
         if SUMMARY_IS_ACTIVE.is_set():
-            return {**result, DIGEST: encode(digest)}
+            return {**result, DIGEST: digest.packed(of_task)}
         if self._task.no_log:
             return result
         is_handled = self._task.ignore_errors or ansible_internals.has_rescue(self._task)
         if result.get("failed") and not digest.awaits_confirmation:
             digest.errors = [] if is_handled else [printable(line) for line in result["msg"].splitlines()]
-        DefaultOutput(self._display).show(digest, verdict_follows=VERDICT_FOLLOWS in task_vars)
+        rendered = Digest.unpacked(digest.packed(of_task))
+        DefaultOutput(self._display).show(rendered, verdict_follows=VERDICT_FOLLOWS in task_vars)
         return result
 
     def _play(self, args: Json, phase: PlannerPhase, settings: Settings, attendance: Attendance) -> Play:
@@ -233,7 +240,7 @@ def _confirmation(operation: str, pinned: Json, commands: PrintedCommands) -> Ne
         lines = [f"{variable}: true"]
         lines += [f"{name}: {value if is_plain(value) else yaml_value(value)}" for name, value in pinned.items()]
         return NextStep("carry out the plan, launch a job with the same limit and variables, and", "\n".join(lines))
-    options = as_options({**pinned, variable: "true"})
+    options = say.options({**pinned, variable: "true"})
     if command := repeated_command(context.CLIARGS, commands.access_options()):
         return NextStep("carry out the plan", f"{command} {options}")
     return NextStep("carry out the plan, repeat your command with", options)

@@ -17,8 +17,8 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
-from ansible_collections.quorate.swarm.plugins.module_utils.severity import severities_entry
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
@@ -89,6 +89,7 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         dummy, args = self.validate_argument_spec(
@@ -107,7 +108,7 @@ class ActionModule(ActionBase):
             for warning in () if self._task.check_mode else catalog.tidy():
                 self._display.warning(printable(warning))
             answer = self._run_step(catalog, args, settings)
-            return {**encode(answer), **severities_entry(answer)}
+            return dict(encode(answer))
         except SwarmError as error:
             return failure(error)
         except OSError as error:

@@ -13,11 +13,13 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.restic_release import fetch_restic
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 
 
 class ActionModule(PrivateAction, normal.ActionModule):
     """Runs the module a second time if it asks for restic, because only the module knows the host's architecture."""
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         source = str(self._task.args.pop("restic_source", None) or "").strip()  # a URL may have a password
         first: Json = super().run(tmp, task_vars)

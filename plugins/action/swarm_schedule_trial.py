@@ -13,6 +13,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
@@ -41,6 +42,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access
 class ActionModule(PrivateAction):
     """Keeps the commands' output out of the result and the log, because Ansible's errors quote inventory files."""
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
         try:

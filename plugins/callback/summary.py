@@ -57,6 +57,8 @@ from pathlib import Path
 from ansible import context
 from ansible.plugins.callback import CallbackBase
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
+from ansible_collections.quorate.swarm.plugins.module_utils.message_json import unpack
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.digest import (
     DIGEST,
     SUMMARY_IS_ACTIVE,
@@ -68,7 +70,6 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.pla
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.screen import COLORS, Tone
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.summary import Progress, RunningTask
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.outcome import message_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
 
@@ -116,13 +117,13 @@ class _Result(t.NamedTuple):
             return _HIDDEN
         values = self.values
         parts = [
-            message_of(values) or values.get("reason"),
+            message_of(unpack(values)) or values.get("reason"),
             values.get("assertion"),
             values.get("stderr") or values.get("stdout"),
             values.get("module_stderr"),
             values.get("module_stdout"),
         ]
-        return "\n".join(str(part).strip() for part in parts if part) or "no error message"
+        return say.join("\n", (say.text(t"{part}").strip() for part in parts if part)) or "no error message"
 
 
 class CallbackModule(CallbackBase):
@@ -261,7 +262,7 @@ class CallbackModule(CallbackBase):
 
     def _print_plan(self, answer: _Result) -> None:
         if _action(answer.task) == "swarm_plan" and DIGEST in answer.values and not answer.is_hidden:
-            self._progress.show(decode(Digest, answer.values[DIGEST], DIGEST))
+            self._progress.show(Digest.unpacked(answer.values[DIGEST]))
 
     def _print_result(self) -> None:
         with self._lock:

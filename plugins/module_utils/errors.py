@@ -8,6 +8,9 @@ from __future__ import annotations
 import re
 import typing as t
 
+from . import say
+from .message import Kind, Message
+
 
 class SwarmError(Exception):
     """A failed operation, with its cause and remedy.
@@ -24,19 +27,23 @@ class SwarmError(Exception):
     cause = ""
     remedy = ""
 
-    def __init__(self, attempted: str, cause: str = "", remedy: str = "", **details: t.Any) -> None:
-        self.attempted = attempted
+    def __init__(
+        self, attempted: say.Wording, cause: say.Wording = "", remedy: say.Wording = "", **details: t.Any
+    ) -> None:
+        self.attempted = say.worded(attempted)
         self.details = details
-        self.cause = cause or self.cause
-        self.remedy = remedy or self.remedy
-        super().__init__(str(self))
+        self.cause = say.worded(cause) or self.cause
+        self.remedy = say.worded(remedy) or self.remedy
+        super().__init__(self.attempted)
 
     def __init_subclass__(cls) -> None:
         cls.kind = re.sub(r"\B(?=[A-Z])", "_", cls.__name__).lower()
 
     def __str__(self) -> str:
-        text = f"Could not {self.attempted}: {self.cause.rstrip('.')}."
-        return f"{text} {self.remedy.rstrip('.')}." if self.remedy else text
+        remedy = (" ", self.remedy.rstrip("."), ".") if self.remedy else ()
+        return say.text(
+            "Could not {}: {}", self.attempted, Message.of(Kind.REASON, self.cause.rstrip("."), ".", *remedy)
+        )
 
 
 class NotAManager(SwarmError):
@@ -157,7 +164,9 @@ def error_from_answer(*, attempted: str, status: int, message: str) -> SwarmErro
     for kind, pattern in _PATTERNS.items():
         if re.search(pattern, text.lower()):
             return kind(attempted, status=status, message=text)
-    return EngineError(attempted, f"the engine answered {status}: {text}", status=status, message=text)
+    return EngineError(
+        attempted, say.text("the engine answered {}: {}", status, say.quoted(text)), status=status, message=text
+    )
 
 
 def failure(error: SwarmError) -> dict[str, t.Any]:

@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import typing as t
 
+from . import say
+
 
 def abridged(items: t.Iterable[str], most: int = 5, separator: str = ", ") -> str:
-    """The first `most` items, and the number of the others."""
+    """List the first `most` items, and count the others."""
     texts = list(items)
     more = f" and {len(texts) - most} more" if len(texts) > most else ""
-    return separator.join(texts[:most]) + more
+    return say.join(separator, texts[:most]) + more
 
 
 def counted(number: int, noun: str) -> str:

@@ -26,7 +26,7 @@ from .host.network.addresses import HostAddress, host_addresses
 from .host.runner import Runner
 from .host.software.requirements import search_path
 from .host.task_files import remove_own_file
-from .severity import severities_entry
+from .message_json import pack
 from .state.directory import StateDir
 from .wait import wait_for
 
@@ -59,12 +59,12 @@ class Host:
         self.run = run
         self.check = check
         self.hide = hide
-        self.warn = warn
+        self.warn: t.Callable[[str], None] = lambda text: warn(str(text))  # Ansible takes only a plain string
         self.known: dict[str, t.Any] = {}
 
     def report(self, result: object) -> None:
         """Add the fields of a type in results/ to the module's result. They are returned even if it fails later."""
-        self.known.update(encode(result), **severities_entry(result))
+        self.known.update(encode(result))
 
     @functools.cached_property
     def engine(self) -> Engine:
@@ -153,4 +153,4 @@ def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: 
         failure_fields = failure(SwarmError("complete the operation on this host", str(error), remedy))
     if not module.diff_mode:
         host.known.pop("diff", None)
-    end(**failure_fields, **encode(host.known))
+    end(**pack(encode({**failure_fields, **host.known})))

@@ -9,6 +9,7 @@ import contextlib
 import time
 import typing as t
 
+from . import say
 from .errors import SwarmError, TimedOut
 
 Seen = t.TypeVar("Seen")
@@ -50,7 +51,7 @@ def wait_for(
         except tolerate as error:
             last = str(error)
         if clock() >= end:
-            raise TimedOut(attempted, f"timed out after {timeout:g} s; {last}", remedy, timeout=timeout)
+            raise TimedOut(attempted, say.text("timed out after {:g} s; {}", timeout, last), remedy, timeout=timeout)
         pause(min(sleep, max(0.0, end - clock())))
 
 

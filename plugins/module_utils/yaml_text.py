@@ -22,16 +22,7 @@ def flow(variables: t.Mapping[str, object]) -> str:
     return "{" + ", ".join(f"{name}: {yaml_value(value)}" for name, value in variables.items()) + "}"
 
 
-def as_options(variables: t.Mapping[str, object]) -> str:
-    """Variables as the options -e of a command. A list of words becomes `a,b`, and a dictionary of words `a=1,b=2`."""
-    options = []
-    for name, value in variables.items():
-        text = _with_commas(value)
-        options.append(f"-e {name}={text}" if is_plain(text) else f"-e {shlex.quote(flow({name: value}))}")
-    return " ".join(options)
-
-
-def _with_commas(value: object) -> object:
+def with_commas(value: object) -> object:
     """Join the entries of a list or a dictionary, if they can be split again. Return any other value as it is."""
     if isinstance(value, dict):
         words = [*value, *value.values()]

@@ -41,10 +41,12 @@ from simulated_swarm import BACKUP_PASSWORD, Json, World
 from ansible_collections.quorate.swarm.plugins.action import swarm_escrow, swarm_plan, swarm_recovery_point
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.message_json import pack, unpack
 from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetch import ArchiveListing, FetchedArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrowed_call import EscrowedCall
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import rendered_result
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import Presentation, present
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.heartbeat_urls import is_wanted
@@ -446,11 +448,13 @@ class Run:
         if not name.startswith("swarm_") or name in ("swarm_archive_fetch", "swarm_archive_copy"):
             return self._execute(task, name, options, variables, host, check)
         plugin = action_of(SimpleNamespace(name=task["name"], action=name, check_mode=check))
-        return run_guarded(
+        plugin._task._role = role_of(variables)
+        result = run_guarded(
             plugin._task,
             settings_of(variables),
             lambda: self._execute(task, name, options, variables, host, plugin._task.check_mode),
         )
+        return rendered_result(result, plugin, variables)
 
     def _execute(self, task: Json, name: str, options: Json, variables: Json, host: str, check: bool) -> Json:
         target = self.template(task.get("delegate_to", host), variables)
@@ -524,7 +528,7 @@ class Run:
         """The real action plugin, with the simulated restic."""
         action = importlib.import_module(f"ansible_collections.quorate.swarm.plugins.action.{name}").ActionModule
         plugin = action.__new__(action)
-        plugin._task = SimpleNamespace(name="", action=name, args=options, check_mode=check)
+        plugin._task = SimpleNamespace(name="", action=name, args=options, check_mode=check, _role=role_of(variables))
         plugin._templar, plugin._loader = SimpleNamespace(template=lambda value: value), None
         with mock.patch.object(swarm_recovery_point, "create_temporary_directory", self._stage):
             answer: Json = plugin.run(task_vars=variables)
@@ -556,13 +560,13 @@ class Run:
         answer = MODULES[name](Call(self.world, host, checked.validated_parameters, check))
         if check:
             self.world.hosts, self.world.swarms = json.loads(before)
-        return json.loads(json.dumps(answer))
+        return unpack(json.loads(json.dumps(pack(answer))))
 
     def _plan(self, options: Json, variables: Json) -> Json:
         """The real action plugin."""
         plugin = swarm_plan.ActionModule.__new__(swarm_plan.ActionModule)
         keywords = {"run_once": True, "no_log": False, "ignore_errors": False, "_parent": None}
-        plugin._task = SimpleNamespace(args=options, check_mode=self.check, **keywords)
+        plugin._task = SimpleNamespace(args=options, check_mode=self.check, _role=role_of(variables), **keywords)
         plugin._templar = SimpleNamespace(template=lambda value: value)
         plugin._display = SimpleNamespace(display=lambda line, **style: self.output.append(line), verbosity=0)
         plugin._loader = None
@@ -591,6 +595,13 @@ class Run:
         if name == "set_stats":
             self.answers.update(options["data"])
         return {"changed": False}
+
+
+def role_of(variables: Json) -> SimpleNamespace:
+    """The role of the running task."""
+    return SimpleNamespace(
+        _role_name=variables.get("ansible_role_name", "").rpartition(".")[2], _role_collection="quorate.swarm"
+    )
 
 
 def json_changed(result: Json) -> bool:

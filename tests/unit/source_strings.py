@@ -6,43 +6,87 @@
 from __future__ import annotations
 
 import ast
+import string
 from collections.abc import Iterator
 
 #: Stands for the part of a message that is known only at run time.
 UNKNOWN = "{}"
-#: What these functions put before their argument.
+#: What these functions of say.py put before their argument.
 LABELS = {"warning": "WARNING: ", "failed": "FAILED: "}
+#: The functions of say.py whose wording text_of() knows.
+_WORDED = frozenset("text command option switch literal capitalized swarm swarm_label options playbook".split())
+_TEMPLATES = ("JoinedStr", "TemplateStr")  # by name, because Python 3.9 lacks the second
+_FIELDS = ("FormattedValue", "Interpolation")
 
 
-def options_in(node: ast.AST) -> str:
-    """The options that a call of as_options() prints, if it names each variable; else an empty string."""
-    if not (
-        isinstance(node, ast.Call) and ast.unparse(node.func) == "as_options" and isinstance(node.args[0], ast.Dict)
-    ):
-        return ""
-    keys = node.args[0].keys
-    names = [key.value for key in keys if isinstance(key, ast.Constant)]
-    return " ".join(f"-e {name}={UNKNOWN}" for name in names) if len(names) == len(keys) else ""
+def said(node: ast.AST) -> str:
+    """The name of the function of say.py that a node calls, or an empty string."""
+    module, dummy, name = ast.unparse(node.func).partition(".") if isinstance(node, ast.Call) else ("", "", "")
+    return name if module == "say" else ""
+
+
+def is_message(node: ast.AST) -> bool:
+    """Whether a node builds a string that text_of() reads as a whole."""
+    return type(node).__name__ in _TEMPLATES or said(node) in _WORDED
 
 
 def text_of(node: ast.AST, constants: dict[str, str]) -> str:
-    if isinstance(node, ast.JoinedStr):
+    if type(node).__name__ in _TEMPLATES:
         return "".join(text_of(part, constants) for part in node.values)
-    if isinstance(node, ast.FormattedValue) and isinstance(node.value, ast.Name):
-        return constants.get(node.value.id, UNKNOWN)
-    if isinstance(node, ast.FormattedValue):
-        return options_in(node.value) or UNKNOWN
+    if type(node).__name__ in _FIELDS:
+        return _value_of(node.value, constants)
+    if said(node) in _WORDED:
+        return _said_text(node, constants)
     return node.value if isinstance(node, ast.Constant) and isinstance(node.value, str) else UNKNOWN
+
+
+def _value_of(node: ast.AST, constants: dict[str, str]) -> str:
+    if isinstance(node, ast.Name):
+        return constants.get(node.id, UNKNOWN)
+    return _said_text(node, constants) if said(node) in _WORDED else UNKNOWN
+
+
+def _said_text(call: ast.Call, constants: dict[str, str]) -> str:
+    name = said(call)
+    first, *others = call.args
+    text = _value_of(first, constants) if isinstance(first, ast.Name) else text_of(first, constants)
+    if name in ("text", "command") and isinstance(first, (ast.Constant, ast.Name)):
+        values = iter(others)
+        named = {keyword.arg: keyword.value for keyword in call.keywords}
+        return "".join(
+            constant + ("" if field is None else _value_of(named.get(field) or next(values, None), constants))
+            for constant, field, *dummy in string.Formatter().parse(text)
+        )
+    ending = "".join(text_of(other, constants) for other in others)
+    return {
+        "capitalized": text[:1].upper() + text[1:],
+        "switch": f"set {text}{ending}",
+        "swarm": f"swarm {UNKNOWN}",
+        "swarm_label": f"swarm {UNKNOWN}{ending or ': '}",
+        "options": _options(first),
+        "playbook": " ".join([f"ansible-playbook quorate.swarm.{text}", *map(_options, others)]),
+    }.get(name, text)
+
+
+def _options(variables: ast.AST) -> str:
+    """The options -e for a dictionary, as far as the source names them."""
+    if not isinstance(variables, ast.Dict):
+        return UNKNOWN
+    return " ".join(
+        f"-e {key.value}={text_of(value, {})}" if isinstance(key, ast.Constant) else UNKNOWN
+        for key, value in zip(variables.keys, variables.values)
+    )
 
 
 def strings_in(node: ast.AST, constants: dict[str, str]) -> Iterator[str]:
     """The strings of a module without its docstrings, with the strings that were assigned before filled in."""
-    if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in LABELS and node.args:
-        yield LABELS[node.func.id] + constants.get(ast.unparse(node.args[0]), text_of(node.args[0], constants))
-    if isinstance(node, (ast.JoinedStr, ast.Constant)):
+    if said(node) in LABELS:
+        yield LABELS[said(node)] + constants.get(ast.unparse(node.args[0]), text_of(node.args[0], constants))
+    if is_message(node) or isinstance(node, ast.Constant):
         yield text_of(node, constants)
-        for part in ast.iter_child_nodes(node):
-            if isinstance(part, ast.FormattedValue):
+    if type(node).__name__ in _TEMPLATES:
+        for part in node.values:
+            if type(part).__name__ in _FIELDS:
                 yield from strings_in(part.value, constants)
     elif not (isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)):
         for child in ast.iter_child_nodes(node):

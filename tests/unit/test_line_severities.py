@@ -19,7 +19,7 @@ LABEL = re.compile(r"\bWARNING[: ]|\bWarning: |^FAILED: ")
 def typed_labels(node: ast.AST) -> Iterator[int]:
     """The line numbers of the labels outside docstrings and calls of with_severity()."""
     is_docstring = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
-    is_rated = isinstance(node, ast.Call) and ast.unparse(node.func) == "with_severity"
+    is_rated = isinstance(node, ast.Call) and ast.unparse(node.func) == "say.with_severity"
     if isinstance(node, ast.Constant) and LABEL.search(str(node.value)):
         yield node.lineno
     elif not (is_docstring or is_rated):
@@ -36,6 +36,6 @@ def test_no_message_has_a_typed_label() -> None:
     found = []
     for path in sorted(PLUGINS.rglob("*.py")):
         source = path.read_text(encoding="utf-8")
-        if path.parent.name != "filters" and re.search("WARNING|Warning|FAILED", source):  # filters return plain text
+        if path.name != "say.py" and re.search("WARNING|Warning|FAILED", source):
             found += [f"{path.relative_to(PLUGINS)}:{number}" for number in typed_labels(ast.parse(source))]
-    assert not found, "Use warning() or failed()"
+    assert not found, "Use say.warning() or say.failed()"

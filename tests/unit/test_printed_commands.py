@@ -78,7 +78,7 @@ def test_the_commands_in_all_messages() -> None:
     mistakes, commands = [], 0
     for path in sorted((ROOT / "plugins").rglob("*.py")):
         source = path.read_text(encoding="utf-8")
-        if not re.search(r"-e \w|[ \"]quorate\.swarm\.\w", source):
+        if not re.search(r"-e \w|[ \"]quorate\.swarm\.\w|say\.(options|playbook)", source):
             continue
         for text in strings_in(ast.parse(source), {}):
             if "quorate.swarm." in text or "-e " in text:
@@ -96,15 +96,15 @@ def test_only_a_plan_prints_a_confirmed_command() -> None:
         if "_confirmed" in source:
             texts = strings_in(ast.parse(source), {})
             found += [path.name for text in texts if re.search(r"_confirmed(=true| to true)", text)]
-    assert sorted(found) == ["page.py", "plan_display.py"]
+    assert sorted(set(found)) == ["page.py", "plan_display.py"]
 
 
-def test_only_as_options_puts_a_value_into_an_option() -> None:
+def test_only_say_options_puts_a_value_into_an_option() -> None:
     """A shell and Ansible both split a value at blanks, so quoting it once is not enough."""
     handmade = []
     for path in sorted((ROOT / "plugins").rglob("*.py")):
         for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-            if not isinstance(node, ast.JoinedStr):
+            if type(node).__name__ not in ("JoinedStr", "TemplateStr"):
                 continue
             text = "".join(part.value if isinstance(part, ast.Constant) else UNKNOWN for part in node.values)
             if re.search(r"(?<![\w-])-e \w+=\S*\{\}", text):

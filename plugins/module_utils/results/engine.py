@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from .. import say
 from ..encoding import OMIT_NONE
 from ..errors import EngineError
 
@@ -25,7 +26,7 @@ class ContainerStarts:
         if self.failed:
             raise EngineError(
                 "start all standalone containers again",
-                "; ".join(f"{name}: {cause}" for name, cause in self.failed.items()),
+                say.join("; ", (say.text("{}: {}", name, cause) for name, cause in self.failed.items())),
                 f"Fix the cause, then run on this host: docker start {' '.join(self.failed)}",
             )
 

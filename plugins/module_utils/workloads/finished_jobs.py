@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from .. import say
 from ..engine.services.activity import Activity
 from ..engine.services.placement import qualifies
-from ..severity import warning
 from .overrides.hold_label import HOLD, Hold
 from .overrides.parking_label import PARKED
 from .workload import Workloads
@@ -49,7 +49,7 @@ def global_reruns(workloads: Workloads, node_ids: t.Container[str]) -> list[str]
         if names:
             kind = f"{activity.value} job" if activity.is_idle else "exited service"
             lines.append(
-                warning(
+                say.warning(
                     f"Swarm will run the {kind} {spec['Name']} again if {' or '.join(names)} joins as a "
                     "new node, because it is global. To prevent that, remove the service before the host joins"
                 )
@@ -64,7 +64,7 @@ def reruns_after_removal(workloads: Workloads, node_ids: t.Container[str]) -> li
         name = service["Spec"]["Name"]
         if hosts := [workloads.hostname(node_id) for node_id in workloads.anchors_of(service) if node_id in node_ids]:
             lines.append(
-                warning(
+                say.warning(
                     f"Swarm may run the finished job {name} again when the node of {' or '.join(hosts)} is removed, "
                     f"because its constraints have changed. To prevent that, first run: docker service scale {name}=0"
                 )

@@ -15,7 +15,7 @@ from pathlib import Path
 from ansible.module_utils.common.yaml import yaml_load
 from interpreter import COLLECTION
 
-from ansible_collections.quorate.swarm.tests.unit.source_strings import text_of
+from ansible_collections.quorate.swarm.tests.unit.source_strings import is_message, said, text_of
 from remedies.user import User
 
 _COMMAND = r"ansible-playbook |[Rr]un quorate\.swarm\.|(?<![\w-])-e |docker [a-z]+ [a-z-]+|systemctl |journalctl "
@@ -90,7 +90,7 @@ def strings_of(path: Path) -> Iterator[str]:
     pending: list[ast.AST] = [ast.parse(path.read_text())]
     while pending:
         node = pending.pop()
-        if isinstance(node, ast.JoinedStr):
+        if is_message(node) and said(node) != "options":  # those are a part of a message
             yield text_of(node, {})
         elif isinstance(node, ast.Constant) and isinstance(node.value, str):
             yield node.value

@@ -177,11 +177,6 @@ no_remedy(
     "quorate.swarm.list_backups",
 )
 tested_by(
-    "tests/playbooks/test_messages.py::test_a_failed_backup_names_the_variable_that_allows_it",
-    "plugin_utils/framework/settings/module_options.py",
-    "{} -e {}=true",
-)
-tested_by(
     "tests/scenarios/test_health_commands.py::test_space_is_freed_without_a_loss",
     "plugin_utils/framework/planning/host_info.py",
     "To free space safely",

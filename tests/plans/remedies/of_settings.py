@@ -49,12 +49,7 @@ no_remedy(
     "backup_keep backup_settle_timeout",
     "swarm_backup_directory swarm_engine_service",
 )
-no_remedy(
-    "a part of every command", "plugin_utils/framework/runtime/printed_commands.py", "ansible-playbook quorate.swarm."
-)
-no_remedy(
-    "a part of the commands that restore", "plugin_utils/framework/runtime/printed_commands.py", "swarm_data_use_copy"
-)
+no_remedy("a part of the commands that restore", "plugin_utils/framework/messages/commands.py", "swarm_data_use_copy")
 no_remedy("a part of the list of replacements", f"{SETTINGS}/removed_names.py", "its 'host' in swarm_archive_on")
 tested_by(
     "tests/playbooks/test_removed_variables.py::test_these_neither_stop_nor_change_a_backup",

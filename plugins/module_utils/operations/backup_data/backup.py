@@ -14,6 +14,7 @@ import stat
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.containers.docker_command import DockerCommand
 from ...data.containers.image_archive import lacks_layers
 from ...data.containers.scripts import ENDING_TIME
@@ -48,7 +49,6 @@ from ...moment import moment, moment_text
 from ...parsing.excludes import Excludes
 from ...results.data_backup import DataBackupResult, StoredData, StoredImage
 from ...results.steps import steps_taken
-from ...yaml_text import as_options
 from ..hosts.task_mounts import covered_mounts
 from .file_backup import SMALL_BYTES, FileBackup, FileBackupOutcome
 from .image_backup import store_image
@@ -306,7 +306,7 @@ class DataBackup:
             return "Check the service's mounts"
         if guard.is_set:
             return "The volume awaits its data. Let quorate.swarm.restore finish, or run it again"
-        command = f"ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': location.data.selector})}"
+        command = f"ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': location.data.selector})}"
         return f"If it was deleted, restore it: {command}"
 
     def _store_files(self, method: str, items: t.Sequence[Item]) -> None:

@@ -11,6 +11,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...archive import verification, writing
 from ...archive.listing import list_archives
 from ...archive.manifest import archive_name
@@ -55,7 +56,10 @@ from .step_down import step_down_through
 def _with_outcome(resume_error: SwarmError, outcome: str, **details: t.Any) -> SwarmError:
     """Add the outcome of the backup to an error that occurred after the restart."""
     return SwarmError(
-        resume_error.attempted, resume_error.cause, ". ".join(filter(None, (resume_error.remedy, outcome))), **details
+        resume_error.attempted,
+        resume_error.cause,
+        say.join(". ", filter(None, (resume_error.remedy, outcome))),
+        **details,
     )
 
 
@@ -176,7 +180,9 @@ class Backup:
             if self.workloads.needs_resuming and self.engine.answers():
                 resume_error = self._resume()
                 if resume_error is not None and resume_error is not error.__cause__:
-                    raise _with_outcome(resume_error, f"There is no archive either: {error}") from resume_error
+                    raise _with_outcome(
+                        resume_error, say.text("There is no archive either: {}", error)
+                    ) from resume_error
             raise
 
     def _step_down(self) -> None:
@@ -269,7 +275,7 @@ class Backup:
             if resume_error is None:
                 raise
             raise _with_outcome(
-                resume_error, f"There is no archive either: {error}", downtime=downtime
+                resume_error, say.text("There is no archive either: {}", error), downtime=downtime
             ) from resume_error
         if resume_error is not None:
             outcome = f"The backup itself succeeded: the archive {written.path} is good"

@@ -17,6 +17,7 @@ import shlex
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import TASK_ID_LABEL
@@ -133,7 +134,14 @@ def start_containers(host: Host, *, drained: bool = False) -> ContainerStarts:
     outcome.started = [container.name for container in startable if container.name not in outcome.failed]
     _write(host, [container for container in stopped if container.name not in outcome.started])
     for name, cause in {**({} if drained else outcome.waiting), **outcome.failed}.items():
-        host.warn(f"The standalone container {name} is still stopped: {cause}. To start it later: docker start {name}")
+        host.warn(
+            say.text(
+                "The standalone container {} is still stopped: {}. To start it later: docker start {}",
+                name,
+                cause,
+                name,
+            )
+        )
     return outcome
 
 

@@ -15,6 +15,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...engine import releases
 from ...engine.client import Engine
 from ...engine.model import Node
@@ -372,9 +373,9 @@ def wait_until_drained(engine: Engine, load: drain.DrainPlan, *, undo_to: str | 
         try:
             change_node(engine, node, availability=undo_to, timeout=0)
         except SwarmError as error:
-            outcome = f"; it is still drained, because making it {undo_to} again failed: {error.cause}"
+            outcome = say.text("; it is still drained, because making it {} again failed: {}", undo_to, error.cause)
             remedy = f"docker node update --availability {undo_to} {node.id}"
-    cause = f"timed out after {timeout:g} s: {'; '.join(reasons)}{outcome}"
+    cause = say.text("timed out after {:g} s: {}{}", timeout, "; ".join(reasons), outcome)
     raise TimedOut(f"drain {node.name}", cause, remedy, node_id=node.id, reasons=reasons)
 
 
@@ -419,9 +420,9 @@ def hand_over(engine: Engine, node: Node, *, timeout: float) -> None:
                 tolerate=(SwarmError,),
             )
         except SwarmError as second:
-            outcome = f"and it could not be promoted again: {second.cause}"
+            outcome = say.text("and it could not be promoted again: {}", second.cause)
             remedy = f"Promote it as soon as the swarm has a leader: docker node promote {node.id}"
-        raise Unsettled(attempted, f"{error.cause}; {outcome}", remedy, node_id=node.id) from error
+        raise Unsettled(attempted, say.text("{}; {}", error.cause, outcome), remedy, node_id=node.id) from error
     wait_until_settled(engine, timeout=timeout)
 
 

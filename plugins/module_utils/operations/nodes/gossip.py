@@ -14,6 +14,7 @@ import dataclasses
 import functools
 import typing as t
 
+from ... import say
 from ...engine.survey import survey
 from ...errors import SwarmError
 from ...file_names import NODE_KEY
@@ -156,7 +157,9 @@ class _Introductions:
         try:
             return gossip.Keyring(_gossip_keys(self._host))
         except (SwarmError, OSError, ValueError) as error:
-            self._host.warn(f"The gossip keys could not be read, so the nodes may need a minute to join: {error}")
+            self._host.warn(
+                say.text("The gossip keys could not be read, so the nodes may need a minute to join: {}", error)
+            )
             return None
 
 

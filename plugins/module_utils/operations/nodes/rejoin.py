@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ... import say
 from ...engine import attachments
 from ...errors import EngineError, SwarmError
 from ...module import Host
@@ -68,8 +69,8 @@ def finish(host: Host, record: RejoinRecord) -> None:
         try:
             attachments.reconnect(host.engine, container)
         except SwarmError as error:
-            problems.append(f"{error.attempted}: {error.cause}")
+            problems.append(say.text("{}: {}", error.attempted, error.cause))
     if problems:
         remedy = "The host has joined. Check that its node is active and the networks exist, or remove the containers; then run again"
-        raise EngineError("restore the standalone containers of this host", "; ".join(problems), remedy)
+        raise EngineError("restore the standalone containers of this host", say.join("; ", problems), remedy)
     rejoin_record.discard(host.state.path)

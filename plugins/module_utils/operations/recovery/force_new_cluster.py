@@ -22,6 +22,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...address import host_of
 from ...argspec import VOLUMES
 from ...engine.model import Task, version_tuple
@@ -503,9 +504,12 @@ class ForceNewCluster:
             )
         except SwarmError as error:
             self.host.warn(
-                f"The raft log could not be shortened: {error} A manager that joins now is sent 64 KB of it a second, and "
-                "the swarm has no quorum until the first one has all of it. If docker info shows a snapshot interval of 1, run "
-                "this again, which restores the original interval"
+                say.text(
+                    "The raft log could not be shortened: {} A manager that joins now is sent 64 KB of it a second, and the "
+                    "swarm has no quorum until the first one has all of it. If docker info shows a snapshot interval of 1, run "
+                    "this again, which restores the original interval",
+                    error,
+                )
             )
 
     def _roll_back(self, error: Exception) -> None:
@@ -521,7 +525,7 @@ class ForceNewCluster:
             # The dead man's switch stays armed: it tries the same once more when this process has ended.
             raise DaemonFailed(
                 f"roll back after a failed {self.what}",
-                f"{second} The {self.what} had failed because of: {error}",
+                say.text("{} The {} had failed because of: {}", second, self.what, error),
                 "The host now retries the rollback automatically, unless dead_man_timeout is 0. "
                 f"The old state is in {self.aside} unless it is in {self.state.path} again; stop the engine, rename it "
                 "back and start the engine",

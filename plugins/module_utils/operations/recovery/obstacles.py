@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from ... import say
 from ...errors import SwarmError
 
 
@@ -37,8 +38,10 @@ class Obstacles:
         first, *others = self._errors
         if not others:
             return first
-        lines = "".join(f"\n- {error}" for error in self._errors)
-        combined = type(first)(self._attempted, f"there are {len(self._errors)} obstacles:{lines}", **first.details)
+        lines = say.join("", (say.text("\n- {}", error) for error in self._errors))
+        combined = type(first)(
+            self._attempted, say.text("there are {} obstacles:{}", len(self._errors), lines), **first.details
+        )
         combined.remedy = ""  # each line has its own
         combined.details["obstacles"] = [str(error) for error in self._errors]
         return combined

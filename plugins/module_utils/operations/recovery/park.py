@@ -17,6 +17,7 @@ import string
 import time
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.model import Task, is_job
 from ...engine.services.activity import Activity
@@ -39,7 +40,6 @@ from ...raft.workloads import (
     has_other_spec,
     is_plugin,
 )
-from ...severity import warning
 from ...workloads.archived_servers import clean_exits
 from ...workloads.current_copy import TaskRun
 from ...workloads.data_location import DataLocator
@@ -318,7 +318,7 @@ class ParkingPlan:
                 )
         for service in filter(self._stays_exited, self._workloads.services):
             lines.append(
-                warning(
+                say.warning(
                     f"{service['Spec']['Name']} had exited with status 0, and will not be started, because it may be a "
                     "finished job. The check of the applications will print the command that starts it"
                 )
@@ -347,7 +347,7 @@ class ParkingPlan:
                 last = self._slot(service, slot.number)
                 if last.node != slot.node:
                     lines.append(
-                        warning(
+                        say.warning(
                             f"{service['Spec']['Name']}.{slot.number} last ran on {last.hostname}. Its newer writes "
                             f"stay there ({self._data(service, last)}), and are not in its data on {slot.hostname} "
                             f"({self._data(service, slot)})"

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ... import say
 from ...file_names import WAL
 from ...results.repair import Loss, LostChange
-from ...severity import warning
 from ...state import certificates, node_keys
 from .stored import StoredState
 
@@ -30,7 +30,7 @@ def loss_of(stored: StoredState) -> Loss:
         summary = [_extent(stored, entries), *_readable_lines(stored, readable), *_credential_lines(stored)]
         for uncut in sorted((stored.directory / WAL).glob("*.wal.broken")):
             where = "'The engine has cut the log' in docs/runbooks/repair.md"
-            summary.append(warning(f"{uncut} may have the lost changes. First follow {where}"))
+            summary.append(say.warning(f"{uncut} may have the lost changes. First follow {where}"))
     return Loss(entries, saved.has_open_end, saved.drops_committed, readable, summary)
 
 
@@ -66,9 +66,11 @@ def _credential_lines(stored: StoredState) -> t.Iterator[str]:
     key = stored.unlock_key
     if cluster.autolock and not (key and cluster.is_unlocked_by(key)):
         earlier = node_keys.fingerprint(cluster.unlock_keys[0])
-        yield warning(f"the earlier unlock key {earlier} will be valid again. Read it with: docker swarm unlock-key")
+        yield say.warning(
+            f"the earlier unlock key {earlier} will be valid again. Read it with: docker swarm unlock-key"
+        )
     elif key and not cluster.autolock:
-        yield warning("autolock will be off again")
+        yield say.warning("autolock will be off again")
     certificate = stored.certificate
     if certificate.value and not certificates.is_issued_by(certificate.content, cluster.root_ca_certificate):
-        yield warning("an earlier root CA and its join tokens will be valid again. Run quorate.swarm.renew_trust")
+        yield say.warning("an earlier root CA and its join tokens will be valid again. Run quorate.swarm.renew_trust")

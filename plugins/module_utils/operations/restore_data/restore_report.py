@@ -9,6 +9,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.files import network, trees
 from ...data.files.shares import is_stalled, real_path
 from ...data.staged.staging import Staging
@@ -16,8 +17,6 @@ from ...data.volumes.volume_guard import guard_of
 from ...listing import abridged
 from ...results.data_restore import DataAction, DataRestoreResult, RestoredData
 from ...results.steps import steps_taken
-from ...severity import warning
-from ...yaml_text import as_options
 from .in_place import obstacle_of
 from .layout import RestoreDestination
 from .restore_images import HostImages
@@ -86,13 +85,13 @@ def _content_notes(entry: PlannedDownload) -> t.Iterator[str]:
     decision = entry.decision
     location = download.stagings[0].location
     if found.different and not decision.sets_aside:
-        yield warning(f"The backup has another version of {abridged(found.different)}, which is NOT restored")
+        yield say.warning(f"The backup has another version of {abridged(found.different)}, which is NOT restored")
     if decision.action == "add":
         yield f"The {download} exists, and gets only what it lacks: {abridged(found.missing)}"
     if decision.action != "keep" or download.is_optional:
         return
     if not decision.kept_because:
-        yield warning(
+        yield say.warning(
             f"The backup of {download} is NOT taken, because it controls who can log in to this host. "
             "quorate.swarm.restore_files fetches the backed-up version."
         )
@@ -102,16 +101,16 @@ def _content_notes(entry: PlannedDownload) -> t.Iterator[str]:
         and not found.controls_logins
         and owner not in ("0", str(location.path.stat().st_uid))
     ):
-        yield warning(
+        yield say.warning(
             f"The {download} belonged to user {owner}, and has another owner now. If its service cannot write there, "
-            f"run: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': location.data.selector})}"
+            f"run: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': location.data.selector})}"
         )
 
 
 def _login_notes(context: RestoreContext, plan: DownloadPlan) -> t.Iterator[str]:
     for staging in (part for entry in plan.wanted for part in entry.parts):
         if spared := ", ".join(map(str, sorted(context.login_files & staging.holes))):
-            yield warning(
+            yield say.warning(
                 f"In {staging.location}, Ansible needs {spared}. These stay as they are, and so do the owners and modes "
                 "of the directories above them. quorate.swarm.restore_files fetches their backed-up versions."
             )

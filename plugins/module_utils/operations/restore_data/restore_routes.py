@@ -11,6 +11,7 @@ import shlex
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.files import trees
 from ...data.files.route_plan import parse_route
 from ...data.files.routes import Waypoint, links_of, walk
@@ -18,7 +19,6 @@ from ...encoding import Json
 from ...engine.services.storage import paths_overlap
 from ...errors import Refused
 from ...listing import abridged
-from ...severity import warning
 from .layout import Download, RestoreLayout
 from .staged_download import disk_errors
 
@@ -77,7 +77,7 @@ class RouteRestore:
     def notes(self, coming: t.Container[Download]) -> list[str]:
         """The warnings about this host's links and disks. `coming` has the downloads that it gets."""
         links = [f"{link.cause}. {link.remedy}" for link in self._displaced_links(coming)]
-        return [warning(text) for text in dict.fromkeys([*links, *self._disk_notes(coming)])]
+        return [say.warning(text) for text in dict.fromkeys([*links, *self._disk_notes(coming)])]
 
     def obstacles(self, coming: t.Container[Download]) -> list[Refused]:
         """Refuse to restore data that one of its services would not see. A reader cannot be made to wait for it."""

@@ -12,6 +12,7 @@ import functools
 import time
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.model import Node, Task, replicas_of
 from ...engine.services.activity import Activity, activity_of
@@ -152,7 +153,7 @@ def start(
             _release_unawaited(host, key, is_placed=key not in resting)
     if problems or late:
         remedy = "The data is in place. See docker service ps --no-trunc SERVICE, and run again to finish"
-        raise UpdateFailed("start the services", " ".join([*problems.values(), *late.values()]), remedy)
+        raise UpdateFailed("start the services", say.join(" ", [*problems.values(), *late.values()]), remedy)
     return result
 
 

@@ -12,6 +12,7 @@ import dataclasses
 import functools
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.services.activity import Activity, abandoned_tasks, activity_of, resting_tasks, runs_to_completion
@@ -88,7 +89,7 @@ def send_back(host: Host) -> SendBackResult:
         except SwarmError as error:
             failures.append(str(error).rstrip("."))
     if failures:
-        raise UpdateFailed("send all tasks back", ". ".join(failures), "Run again to finish")
+        raise UpdateFailed("send all tasks back", say.join(". ", failures), "Run again to finish")
     return result
 
 

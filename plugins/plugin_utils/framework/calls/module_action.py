@@ -19,14 +19,13 @@ from ....module_utils.errors import Refused, SwarmError, WrongKey, failure
 from ....module_utils.parsing.paths import parse_path
 from ..keys.escrow import escrow_of
 from ..keys.escrowed_call import CHANGING_OPTIONS, EscrowedCall
+from ..messages.results import renders_messages
 from ..runtime import ansible_internals
 from ..runtime.become import disable_become_on_controller
 from ..runtime.garbage_collection import pause_garbage_collection
-from ..runtime.printed_commands import PrintedCommands
 from ..settings import listed_workers
-from ..settings.module_options import module_options, with_variable_names
+from ..settings.module_options import module_options
 from ..settings.resolver import Settings
-from ..settings.specs import SHARED_ROLE
 from .archive_sources import with_archive_sources
 from .confirmation import run_guarded
 from .private_action import PrivateAction
@@ -42,6 +41,7 @@ class ModuleAction(PrivateAction):
 
     _supports_async = True
 
+    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         common: Json = super().run(tmp, task_vars)
         disable_become_on_controller(self, task_vars)
@@ -53,10 +53,6 @@ class ModuleAction(PrivateAction):
         except SwarmError as error:
             result = failure(error)
         result = with_archive_sources(result, self._task, task_vars)
-        if result.get("failed") and result.get("msg"):
-            message = self._with_variable_names(result["msg"], task_vars)
-            commands = PrintedCommands(self, task_vars, lambda: Settings.of(self, task_vars).get("swarm_data_use_copy"))
-            result["msg"] = commands.complete(message)
         return t.cast(Json, merge_hash(common, result))
 
     @property
@@ -115,14 +111,6 @@ class ModuleAction(PrivateAction):
             return self._execute(options, task_vars)
         finally:
             self._task.check_mode = check_mode
-
-    def _with_variable_names(self, message: str, task_vars: t.Any) -> str:
-        """In our roles, replace the module's options in a message by the variables that the user sets."""
-        role = ansible_internals.collection_role(self._task)
-        if role == SHARED_ROLE:
-            role = self._templar.template(task_vars.get("__swarm_operation", SHARED_ROLE))
-        paths = [argument for argument in self._task.args.values() if isinstance(argument, str) and "/" in argument]
-        return with_variable_names(message, role, paths) if role else message
 
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
         """Run the module. A host of the workers' group gets only the keys and tokens that a user's own task names."""

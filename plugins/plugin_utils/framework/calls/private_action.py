@@ -16,6 +16,7 @@ from ansible import constants as C
 from ansible.plugins.action import ActionBase
 
 from ....module_utils.host.task_files import ARCHIVE_SECONDS, MODULE_SECONDS
+from ....module_utils.message_json import unpack
 from ..runtime.ansible_internals import keep_default_connection
 from ..runtime.temporary_directories import create_temporary_directory
 
@@ -41,7 +42,7 @@ class PrivateAction(ActionBase):
 
     def _execute_module(self, *args: t.Any, **keywords: t.Any) -> t.Any:
         with self._pipelined_if_safe(keywords["task_vars"]):
-            return super()._execute_module(*args, **keywords)
+            return unpack(super()._execute_module(*args, **keywords))
 
     def _make_tmp_path(self, remote_user: str | None = None) -> str:
         directory: str = super()._make_tmp_path(remote_user)

@@ -12,6 +12,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.module_utils.secrets import register_secret
 from ansible.utils.display import Display
 
+from ....module_utils import say
 from ....module_utils.encoding import Json, encode
 from ....module_utils.errors import BadEscrow, Refused, SwarmError, failure
 from ....module_utils.state import kept_key
@@ -52,7 +53,7 @@ class EscrowedCall:
         except BadEscrow as error:
             if not options.get("unlock_keys"):
                 raise
-            Display().warning(f"{error} Only the given unlock keys are tried.")
+            Display().warning(say.text(t"{error} Only the given unlock keys are tried."))
             return self.execute(options)
         options = self._with_keys(options, entries)
         can_store = self.cluster_id != ANY_SWARM and not self.is_async
@@ -156,7 +157,7 @@ class EscrowedCall:
                 escrow.add(self.cluster_id, [key], in_use=True)
                 result.update(escrowed=True, changed=True)
             except SwarmError as error:
-                Display().warning(f"{error} {kept_key.NOT_STORED}")
+                Display().warning(say.text(t"{error} {kept_key.NOT_STORED}"))
         return _masked(result)
 
     def _discard_key_file_copy(self, options: Json, key: str) -> None:

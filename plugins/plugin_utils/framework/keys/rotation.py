@@ -8,14 +8,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.quorum import managers_of, voter_in_place_of
 from ....module_utils.errors import Refused
 from ....module_utils.results.escrow import EscrowEntry, EscrowResult
 from ....module_utils.results.unlock_key import UnlockKeyFacts, UnlockKeyResult
-from ....module_utils.yaml_text import as_options
 from ..planning.failed_results import if_returned
 from ..planning.host_info import HostInfo, HostInfos
-from ..planning.lines import prefixed, warning
 from ..planning.options.rotate_unlock_key import RotateUnlockKeyOptions
 from ..planning.outcome import Outcome
 from ..planning.plan import CHECK_HEALTH, NO_ANSWER, Play
@@ -77,7 +76,7 @@ class Rotation:
         state = f"opens only with {self.current}" if self.current else "is not encrypted"
         verified = f"the key file of {', '.join(self.hosts)} {state}"
         if self.missing:
-            return prefixed(f"{verified}; ", warning(self.describe_absence()))
+            return say.prefixed(f"{verified}; ", say.warning(self.describe_absence()))
         return f"{verified}; {' and '.join(self.older)} retired" if self.older else verified
 
     def describe_absence(self) -> str:
@@ -167,7 +166,7 @@ def verification_failures(
         outcome = outcomes.get(host, _NO_RESULT)
         result = outcome.value
         if result is None:
-            reasons.append(f"{host}: {outcome.cause}")
+            reasons.append(say.text(t"{host}: {outcome.cause}"))
         elif result.unlock_key_fingerprint != current:
             reasons.append(f"{host}: its engine reports a different key, {result.unlock_key_fingerprint}")
         elif not result.key_file.proven:
@@ -206,7 +205,7 @@ def _select_managers(rotation: Rotation, options: RotateUnlockKeyOptions) -> str
             unlisted.append(host or node.id)
             if not host and voter_in_place_of(node, nodes):
                 problems.append(f"manager {node.name}: another manager answers at its raft address")
-                remedy = f"To see how to remove that stale entry, run: {CHECK_HEALTH.command}"
+                remedy = say.text(t"To see how to remove that stale entry, run: {CHECK_HEALTH.command}")
                 continue
             reason = "the swarm reports it as unreachable" if info.state == "manager" else info.why
             problems.append(f"manager {node.name}: {reason if host else 'it is not a host of this play'}")
@@ -217,8 +216,10 @@ def _select_managers(rotation: Rotation, options: RotateUnlockKeyOptions) -> str
     rotation.hosts.sort()
     if not problems or not _may_change_key(options, swarm):
         return ""
-    option = as_options({"rotate_unlock_key_missing_managers": ",".join([*options.missing_managers, *unlisted])})
-    return f"{'; '.join(problems)}. {remedy}. To rotate without it, which leaves it with the old key, add {option}"
+    option = say.options({"rotate_unlock_key_missing_managers": ",".join([*options.missing_managers, *unlisted])})
+    return say.text(
+        t"{'; '.join(problems)}. {remedy}. To rotate without it, which leaves it with the old key, add {option}"
+    )
 
 
 def _record_initial_key(rotation: Rotation, play: Play) -> str:
@@ -232,7 +233,7 @@ def _record_initial_key(rotation: Rotation, play: Play) -> str:
     checked = {**outcomes, **play.outcomes("copied", UnlockKeyResult)}
     failures = verification_failures(checked, [name for name in rotation.hosts if name in checked], rotation.current)
     if failures:
-        return f"nothing was changed: {'; '.join(failures)}"
+        return say.text(t"nothing was changed: {say.join('; ', failures)}")
     if outcome.value.escrow is None:
         return f"nothing was changed: {host}: no escrow is configured for this host. {SET_ESCROW}"
     rotation.record_escrow(outcome.value.escrow)
@@ -257,11 +258,13 @@ def _record_change(rotation: Rotation, play: Play) -> str:
         rotation.change_error = outcome.cause  # the verification stores the key, and decides
         return ""
     if rotation.change or outcome.error == "refused" or play.check:
-        return f"{rotation.describe_change()}: {outcome.cause}"
+        return say.text(t"{rotation.describe_change()}: {outcome.cause}")
     state = "the key may have changed"
     if _keys_seen(rotation, play, "proof"):
         state = "the key has not changed, but the request may still take effect"
-    return f"{state}. Run this again before a manager restarts, so that the escrow has the current key. Cause: {outcome.cause}"
+    return say.text(
+        t"{state}. Run this again before a manager restarts, so that the escrow has the current key. Cause: {outcome.cause}"
+    )
 
 
 def _change_between(previous: str | None, current: str | None) -> str:
@@ -304,6 +307,8 @@ def _check_verification(rotation: Rotation, play: Play) -> str:
         return ""
     if rotation.change_error:
         failures.insert(0, rotation.change_error)
-    problem = f"{rotation.describe_change()}, but not verified: {'; '.join(failures)}; fix this, then run again"
+    problem = say.text(
+        t"{rotation.describe_change()}, but not verified: {say.join('; ', failures)}; fix this, then run again"
+    )
     rotation.current = _last_seen_key(rotation, play)
-    return f"{problem} before a manager restarts" if rotation.change_error else problem
+    return say.text(t"{problem} before a manager restarts") if rotation.change_error else problem

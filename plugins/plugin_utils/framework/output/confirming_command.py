@@ -13,7 +13,7 @@ import typing as t
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 
-from ..runtime.printed_commands import is_plain_setting
+from ..messages.commands import is_plain_setting
 from ..settings.specs import spec_of
 
 #: The options that are repeated besides those for the access to the hosts, by their names in CLIARGS.

@@ -21,7 +21,7 @@ _FOR_PEOPLE = ("ansible.plugins.callback.default", "ansible.plugins.callback.min
 def print_line(display: t.Any, line: str, color: str | None = None) -> None:
     """Print one line on Ansible's Display. It goes to stderr if a program may read stdout, as with ansible.posix.json."""
     shares_stdout = SUMMARY_IS_ACTIVE.is_set() or _writes_for_people(C.DEFAULT_STDOUT_CALLBACK)
-    display.display(printable(line), color=color, stderr=not shares_stdout)
+    display.display(str(printable(line)), color=color, stderr=not shares_stdout)
 
 
 @functools.cache

@@ -14,14 +14,14 @@ import json
 import typing as t
 from pathlib import Path
 
-from ....module_utils.encoding import encode
+from ....module_utils import say
 from ....module_utils.listing import abridged
-from ..planning.decoding import decode
-from ..planning.lines import Severity
+from ....module_utils.message import Severity
+from ..messages.render import RenderContext
 from ..runtime.temporary_directories import create_temporary_directory
 from .console import print_line
 from .digest import Digest, Part
-from .said import is_said
+from .printed_messages import PrintedMessages
 from .screen import COLORS, Screen, Tone
 
 #: The variable by which a playbook says that it ends with swarm_verdict.
@@ -48,7 +48,9 @@ class DefaultOutput:
             self._screen.show(digest.parts)
         if verdict_follows:
             with _kept_file().open("a", encoding="utf-8") as file:
-                print(json.dumps(encode(dataclasses.replace(digest, parts=[], full_lines=[]))), file=file)
+                print(
+                    json.dumps(dataclasses.replace(digest, parts=[], full_lines=[]).packed(RenderContext())), file=file
+                )
         else:
             problems = [] if digest.full_lines else digest.problems
             self._print_ending([dataclasses.replace(digest, problems=problems)], repeats_errors=False)
@@ -58,7 +60,7 @@ class DefaultOutput:
         file = _kept_file()
         kept = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
         file.unlink(missing_ok=True)
-        digests = [decode(Digest, json.loads(line), "verdict") for line in kept]
+        digests = [Digest.unpacked(json.loads(line)) for line in kept]
         if failed_hosts and not any(digest.errors or digest.awaits_confirmation for digest in digests):
             failed = _FAILED.format(hosts=abridged(failed_hosts))
             digests.append(Digest(errors=[failed, *(error for digest in digests for error in digest.step_errors)]))
@@ -88,10 +90,10 @@ class DefaultOutput:
             if digest.verdict or digest.next_step:
                 next_step = digest.next_step
         problems += [part for digest in digests for part in digest.closing_warnings]
-        said = [part.text for part in problems]
-        unsaid = [line for line in dict.fromkeys(errors) if not is_said(line, said)]
+        said = PrintedMessages(part.text for part in problems)
+        unsaid = [line for line in dict.fromkeys(errors) if line not in said]
         if unsaid and repeats_errors:
-            problems.append(Part("ERROR: " + "\n".join(unsaid), severity=Severity.ERROR))
+            problems.append(Part("ERROR: " + say.join("\n", unsaid), severity=Severity.ERROR))
         self._screen.show_problems(problems)
         if any(digest.awaits_confirmation for digest in digests):
             self._screen.say("Nothing was changed. Ansible shows this stop as a failed task, but it is no error.")

@@ -1,26 +1,20 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Aligned tables, and line breaks. Lines break only between clauses, so a command stays whole without being known."""
+"""Aligns tables, and breaks lines between clauses. A command, a literal value or a quoted error is never broken."""
 
 from __future__ import annotations
 
 import re
 import typing as t
 
+from ....module_utils.message import Kind, Message, kind_of
+
 _GAP = "  "
 _CONTINUATION = "    "
-#: Text up to punctuation or a parenthesis. Quotations, lists in brackets, and the hosts in `-i m1,m2,` are skipped.
-#: An apostrophe inside a word opens no quotation, and the dot of `/srv/.` ends no sentence.
-_CLAUSE = re.compile(
-    r"""(?=\S)(?:(?<!\w)'[^']*'|"[^"]*"|\ \[[^]]*\]|\ -i\ \S+\ |.)+?(?:(?<=[^\s./][.,:])(?=\ +[^\s[-])|(?<=\w)(?=\ \()|$)""",
-    re.DOTALL,
-)
-#: The stop after what may be copied: the clause after a colon, or a word such as a path or a setting.
-_FINAL_STOP = re.compile(r"""(?<=[\w'"\]])\.$""")
-#: A command that ends a sentence. No text may follow it on its line, which is pasted whole.
-_COMMAND = re.compile(r"ansible(-playbook)? -i .*\.$")
-_VALUE = re.compile(r"[=/.]\S+$")
+#: The spaces after a punctuation mark, or before a parenthesis.
+_BETWEEN_CLAUSES = re.compile(r"(?<=\S[.,:;]) +(?=\S)|(?<=\w) (?=\()")
+_UNBROKEN = (Kind.COMMAND, Kind.LITERAL, Kind.QUOTED)
 
 
 def table(rows: t.Sequence[t.Sequence[str]], width: int = 0) -> list[str]:
@@ -39,20 +33,34 @@ def table(rows: t.Sequence[t.Sequence[str]], width: int = 0) -> list[str]:
 
 
 def wrap(line: str, width: int) -> list[str]:
-    """Break a line between clauses. A longer clause is left to the terminal. The width 0 means no limit."""
-    indent = line[: len(line) - len(line.lstrip())]
+    """Break a line between clauses. A longer clause is left to the terminal. The width 0 means no limit.
+
+    No sentence follows a command on its line. A line that ends with something to copy loses its full stop.
+    """
+    text = str(line)
+    values = list(_unbroken_values(line))
+    gaps = [gap for gap in _BETWEEN_CLAUSES.finditer(text) if not any(gap.start() in span for span, dummy in values)]
+    stops = {
+        span.stop + 1: kind for span, kind in values if kind is not Kind.QUOTED and text.startswith(".", span.stop)
+    }
+    ends = [*(gap.start() for gap in gaps), len(text)]
     lines = []
     margin = ""
     start = 0
-    clauses = list(_CLAUSE.finditer(line))
-    for clause, following in zip(clauses, [*clauses[1:], None], strict=False):
-        fits = following and len(margin) + following.end() - start <= width and not _COMMAND.match(clause[0])
-        if following and (not width or fits):
-            continue
-        text = margin + line[start : clause.end()]
-        may_be_copied = line.endswith(": ", 0, clause.start()) or _VALUE.search(clause[0])
-        lines.append(_FINAL_STOP.sub("", text) if may_be_copied else text)
-        if following:
-            margin = indent + _CONTINUATION
-            start = following.start()
-    return lines or [line]
+    for gap, next_end in zip(gaps, ends[1:], strict=True):
+        end = gap.start()
+        if width and (len(margin) + next_end - start > width or stops.get(end) is Kind.COMMAND):
+            lines.append(margin + text[start : end - (end in stops)])
+            margin = text.removesuffix(text.lstrip()) + _CONTINUATION
+            start = gap.end()
+    return [*lines, margin + text[start : len(text) - (len(text) in stops)]]
+
+
+def _unbroken_values(text: str, start: int = 0) -> t.Iterator[tuple[range, Kind]]:
+    """Yield the position and the kind of each value that must stay on one line."""
+    if kind_of(text) in _UNBROKEN:
+        yield range(start, start + len(text)), kind_of(text)
+    elif isinstance(text, Message):
+        for part in text.parts:
+            yield from _unbroken_values(part, start)
+            start += len(part)

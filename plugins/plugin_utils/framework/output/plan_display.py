@@ -8,8 +8,9 @@ from __future__ import annotations
 import dataclasses
 import re
 
+from ....module_utils import say
 from ....module_utils.encoding import Json, encode
-from ....module_utils.severity import Severity, severities_entry, severity_of
+from ....module_utils.message import Message, Severity, severity_of
 from ..planning.plan import Plan, Play
 
 CHECKS_PASSED = "All checks passed."
@@ -34,17 +35,19 @@ def present(operation: str, plan: Plan, play: Play) -> Presentation:
     result = _result(operation, plan, play)
     heading = ""
     if plan.failures and plan.stats is None:
-        result = {"failed": True, "msg": "\n".join(result["failures"])}
+        result = {"failed": True, "msg": say.join("\n", result["failures"])}
     elif intent and play.check:
         heading = "Plan (check mode):"
     elif intent and play.needs_confirmation:
         skips = any(severity_of(line) is Severity.ERROR for line in plan.lines)
-        verdict = " ".join(result["failures"]) or (SOME_CHECKS_FAILED if skips else CHECKS_PASSED)
-        message = f"{verdict} Checked, and nothing changed. {intent} Set {operation}_confirmed to true to do it."
-        heading = f"{verdict} The plan needs your confirmation:"
+        verdict = say.join(" ", result["failures"]) or (SOME_CHECKS_FAILED if skips else CHECKS_PASSED)
+        message = say.text(
+            t"{verdict} Checked, and nothing changed. {intent} Set {operation}_confirmed to true to do it."
+        )
+        heading = verdict + " The plan needs your confirmation:"
         result = {"failed": True, "msg": message, CONFIRMATION_REQUIRED: not plan.failures}
     elif intent and "confirmed" in play.options:
-        heading = f"Plan: {intent}"
+        heading = "Plan: " + intent
     elif intent and lines:
         heading = "Plan:"
     return Presentation(result, heading)
@@ -52,6 +55,8 @@ def present(operation: str, plan: Plan, play: Play) -> Presentation:
 
 def printable(text: str) -> str:
     """Replace what a host could use to write over the terminal: line breaks and other control characters."""
+    if isinstance(text, Message):
+        return text.with_parts(map(printable, text.parts))
     return re.sub(r"[\x00-\x1f\x7f-\x9f]+", " ", text)
 
 
@@ -64,7 +69,6 @@ def _result(operation: str, plan: Plan, play: Play) -> Json:
         "failures": [printable(failure) for failure in plan.failures],
         "decided_at": play.now,
     }
-    result.update(severities_entry({name: value for name, value in vars(plan).items() if name in result}))
     if plan.stats is not None:
         result["ansible_stats"] = {
             "data": {f"quorate_{plan.STATS_NAME or operation}": encode(plan.stats)},

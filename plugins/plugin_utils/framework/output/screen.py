@@ -11,12 +11,12 @@ import typing as t
 
 from ansible import constants as C
 
-from ..planning.lines import Severity
+from ....module_utils.message import Severity
+from ..messages.names import Names
+from ..messages.render import RenderContext, render
 from ..planning.plan import NextStep
 from .digest import Digest, Part
-from .identifiers import Identifiers
 from .layout import table, wrap
-from .node_names import NodeNames
 from .plan_display import printable
 
 _INDENT = "  "
@@ -41,23 +41,23 @@ class Screen:
     def __init__(self, write: t.Callable[[str, Tone], None], width: int, *, is_verbose: bool = False) -> None:
         self._write = write
         self._width = width
-        self._is_verbose = is_verbose
-        self._identifiers = Identifiers()
-        self.names = NodeNames()
+        self._names = Names()
+        self._context = RenderContext(names=self._names, is_brief=not is_verbose)
         self.warnings = 0  #: how many were printed
         self.errors = 0
 
     def learn(self, digest: Digest) -> None:
-        """Note the nodes, services and swarms of a plan, before any of its lines is printed."""
-        self.names.learn(digest.node_names, digest.services)
-        self._identifiers.learn(digest.swarms, digest.texts())
-        self._identifiers.learn_nodes(digest.named_nodes)
+        """Note the nodes and swarms of a plan, before any of its lines is printed."""
+        self._names.learn_hosts(digest.node_names)
+        self._names.swarms.update(digest.swarms)
+        self._names.learn_swarms(digest.texts())
+        self._names.named_nodes.update(digest.named_nodes)
 
     def say(self, text: str, tone: Tone = Tone.PLAIN, *, verbatim: bool = False) -> None:
         """Print text that may come from a host. Further lines are indented, so that they cannot pass for ours."""
         for number, raw in enumerate(text.splitlines()):
             line = ("    " if number else "") + printable(raw)
-            for screen_line in [line] if verbatim else wrap(self._for_reading(line), self._width):
+            for screen_line in [str(line)] if verbatim else wrap(self._rendered(line), self._width):
                 self._write(screen_line, tone)
 
     def show_problems(self, problems: t.Iterable[Part]) -> None:
@@ -67,7 +67,7 @@ class Screen:
     def show(self, parts: t.Iterable[Part]) -> None:
         for headings, group in itertools.groupby(parts, lambda part: part.headings):
             if headings:
-                self._show_table(headings, [self._cells(part) for part in group])
+                self._show_table(headings, [[self._rendered(cell) for cell in part.cells] for part in group])
             else:
                 for part in group:
                     self.warnings += part.severity is Severity.WARNING
@@ -85,21 +85,12 @@ class Screen:
         else:
             self.say(text, verbatim=True)
 
-    def _for_reading(self, text: str) -> str:
-        return self.names.in_text(text if self._is_verbose else self._identifiers.shorten(text))
-
-    def _cells(self, row: Part) -> list[str]:
-        """A cell of one word is the name of an object, and that of a node only in the columns HOST and NODE."""
-        cells = []
-        for heading, cell in zip(row.headings, row.cells, strict=False):
-            if heading in ("HOST", "NODE"):
-                cells.append(self.names.of(cell))
-            else:
-                cells.append(self._for_reading(cell) if " " in cell else cell)
-        return cells
+    def _rendered(self, text: str) -> str:
+        self._names.learn_swarms([text])
+        return render(text, self._context)
 
     def _show_table(self, headings: t.Sequence[str], rows: t.Sequence[t.Sequence[str]]) -> None:
-        """Empty columns are left out."""
+        """Print a table without its empty columns."""
         columns = [column for column in zip(headings, *rows, strict=False) if any(column[1:])]
         for line in table(list(zip(*columns, strict=False)), max(0, self._width - len(_INDENT))):
-            self._write(_INDENT + printable(line), Tone.PLAIN)
+            self._write(f"{_INDENT}{printable(line)}", Tone.PLAIN)

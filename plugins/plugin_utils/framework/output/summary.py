@@ -10,13 +10,13 @@ import enum
 import re
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import abridged, counted
-from ..planning.lines import Severity
+from ....module_utils.message import Severity, walk
 from ..planning.plan import NextStep
 from .digest import Digest, Part
-from .past_tense import in_past_tense
 from .plan_display import printable
-from .said import is_said, normalized
+from .printed_messages import PrintedMessages
 from .screen import Screen, Tone
 
 #: Seconds between two lines about the same wait, and for which a report's problems may wait for the end of the run.
@@ -77,8 +77,9 @@ class Progress:
         self._clock = clock
         self._wait_notice = wait_notice
         self._began = clock()
-        self._reported: list[str] = []
-        self._causes: list[str] = []  # the first line of each error that was printed with its task
+        self._reported = PrintedMessages()
+        self._causes: set[str] = set()  # the first line of each error that was printed with its task
+        self._report_errors: dict[str, str] = {}  # with their values, which the task that fails with them has lost
         self._deferred: dict[Failure, list[str]] = {}
         self._unreachable: set[str] = set()
         self._needs_confirmation = False
@@ -127,9 +128,10 @@ class Progress:
         self._verdict += digest.verdict
         self._closing_warnings += digest.closing_warnings
         self._keep(digest.problems)
+        self._report_errors |= {error: error for error in (*digest.errors, *digest.step_errors)}
         if digest.verdict or digest.next_step:
             self._next_step = digest.next_step
-        self.note_reported([*(part.text for part in (*digest.parts, *digest.problems)), *digest.verdict])
+        self._reported.add([*(part.text for part in (*digest.parts, *digest.problems)), *digest.verdict])
 
     def print_result(self) -> None:
         """Print the verdict and the problems that were kept for the end."""
@@ -145,9 +147,9 @@ class Progress:
 
     def _print_notes(self) -> None:
         """Print the errors after which a role went on, unless a report or the last error has them."""
-        last_errors = [failure.message for step in self.steps.values() for failure in step.failures]
+        last_errors = PrintedMessages(failure.message for step in self.steps.values() for failure in step.failures)
         for failure, hosts in self._deferred.items():
-            if not is_said(failure.message, [*self._reported, *last_errors]):
+            if failure.message not in self._reported and failure.message not in last_errors:
                 self._print_failure(failure, hosts)
 
     def _keep(self, problems: t.Iterable[Part]) -> None:
@@ -158,10 +160,6 @@ class Progress:
     def _print_problems(self) -> None:
         self._screen.show_problems(self._problems)
         self._problems = []
-
-    def note_reported(self, lines: t.Iterable[str]) -> None:
-        """Note lines that a plan has printed, so that an error in them is not repeated."""
-        self._reported += lines
 
     def fail(
         self, step: RunningTask, host: str, message: str, *, ignored: bool = False, unreachable: bool = False
@@ -220,42 +218,41 @@ class Progress:
         self._has_changed |= step.changed
         matters = step.changed or not step.is_ours
         if step.hosts and matters and not step.is_silent and step.announced is None:
-            done = in_past_tense(step.name) if step.is_ours else step.name
-            self._print_with_time(f"{done} ({_listed(step.hosts)})")
+            self._print_with_time(f"{step.name} ({_listed(step.hosts)})")
 
     def _print_failures(self, step: RunningTask) -> None:
         for failure, hosts in step.failures.items():
             if failure.handling is Handling.FATAL:
                 self._has_errors = True
             if step.is_ours and step.is_silent:  # a verdict on the whole run: its task and host mean nothing
-                lines = [
-                    self._shortened(line) for line in failure.message.splitlines() if not is_said(line, self._reported)
-                ]
-                if lines:
-                    self._keep([Part("ERROR: " + "\n".join(lines), severity=Severity.ERROR)])
+                errors = [self._report_errors.get(line, line) for line in failure.message.splitlines()]
+                if new := [self._shortened(error) for error in errors if error not in self._reported]:
+                    self._keep([Part("ERROR: " + say.join("\n", new), severity=Severity.ERROR)])
+                self._reported.add(errors)
             else:
                 self._print_failure(failure, hosts)
-            self.note_reported([failure.message])
+                self._reported.add([failure.message])
         step.failures.clear()
 
     def _print_failure(self, failure: Failure, hosts: t.Collection[str]) -> None:
         tone = Tone.ERROR if failure.handling is Handling.FATAL else Tone.NOTICE
         self._screen.errors += failure.handling is Handling.FATAL
-        self._causes.append(normalized(failure.message.partition("\n")[0]))
+        self._causes.add(failure.message.partition("\n")[0].rstrip(". "))
         names = ", ".join(sorted(set(hosts)))
         if failure.is_unreachable and failure.handling is Handling.DEFERRED:  # usual in a recovery
             verb = "was" if len(set(hosts)) == 1 else "were"
-            text = f"{failure.handling.value}: {names} {verb} unreachable: {_SSH_LEAD_IN.sub('', failure.message)}"
+            error = say.quoted(_SSH_LEAD_IN.sub("", failure.message))
+            text = say.text(t"{failure.handling.value}: {names} {verb} unreachable: {error}")
         else:
-            text = f'{failure.handling.value}: "{failure.task}" failed on {names}: {failure.message}'
+            text = say.text(t'{failure.handling.value}: "{failure.task}" failed on {names}: {failure.message}')
         self._screen.say(text, tone, verbatim=not failure.is_ours)
 
     def _shortened(self, line: str) -> str:
-        """A line of a report, without the error at its end if that was printed when it happened."""
-        text = normalized(line)
-        for cause in self._causes:
-            if text.endswith(f": {cause}"):
-                return text.removesuffix(f": {cause}") + " (see above)."
+        """Leave out the error at the end of a report's line, if that was printed when it happened."""
+        for value in walk(line):
+            cause = value.rstrip(". ")
+            if cause in self._causes and line.rstrip(". ").endswith(f": {cause}"):
+                return line[: line.rindex(f": {cause}")] + " (see above)."
         return line
 
     def _print_with_time(self, text: str, tone: Tone = Tone.PLAIN) -> None:

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.workloads.node_map import Match
-from .lines import warning
 from .machines import machine_of
 from .plan import Plan, Play
 from .swarms import swarms_of
@@ -51,4 +51,6 @@ def report_blank_managers(report: Plan, play: Play, hosts: t.Container[str]) -> 
         if problem:
             report.failures.append(f"host {host}: {problem}.")
         else:
-            report.lines.append(warning(f"host {host}: {IN_NO_SWARM}. If it had a swarm of its own, that is missing"))
+            report.lines.append(
+                say.warning(f"host {host}: {IN_NO_SWARM}. If it had a swarm of its own, that is missing")
+            )

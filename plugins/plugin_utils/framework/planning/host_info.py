@@ -9,6 +9,7 @@ import functools
 import re
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.address import host_of
 from ....module_utils.engine.model import Node
 from ....module_utils.engine.quorum import QuorumHealth
@@ -45,7 +46,7 @@ def describe_state(state: str, message: str = "") -> str:
     if state == "failed":
         if _BECOME_PASSWORD.search(message):
             message = f"{message.rstrip('.')}; give it with -K, or in ansible_become_password"
-        return f"its state could not be read ({message or 'no answer'})"
+        return say.text(t"its state could not be read ({message or 'no answer'})")
     return _STATE_DESCRIPTIONS.get(state, state)
 
 

@@ -8,24 +8,26 @@ from __future__ import annotations
 import functools
 import typing as t
 
-from ....module_utils.severity import with_severities
+from ....module_utils import say
+from ....module_utils.message import Message
+from ....module_utils.message_json import unpack
 from .decoding import decode
 
 _TRACEBACK = "Traceback (most recent call last):"
 
 
 def message_of(registered: t.Mapping[str, t.Any]) -> str:
-    """Return the message of a task's result.
+    """Return the message of an unpacked result. One that is not ours becomes a quotation.
 
     A host that shuts down can take a starting module's files away. Ansible then appends the module's traceback to the
     connection error, which would make a restart look like a defect.
     """
     message: str = registered.get("msg") or ""
     if not registered.get("unreachable") or _TRACEBACK not in message:
-        return message
+        return message if isinstance(message, Message) else say.quoted(message)
     connection_error, dummy, traceback = message.partition(_TRACEBACK)
     last_line = traceback.strip().rpartition("\n")[2]
-    return (
+    return say.quoted(
         f"{connection_error}the connection ended while a module ran, as it does when the host restarts ({last_line}). "
         "Repeat the run when the host is up."
     )
@@ -36,6 +38,7 @@ class Outcome[T]:
 
     def __init__(self, kind: type[T], registered: t.Mapping[str, t.Any], path: str = "") -> None:
         self._kind = kind
+        registered = unpack(registered)
         self._registered = registered
         self._path = path
         self.skipped = not registered or bool(registered.get("skipped"))
@@ -55,7 +58,7 @@ class Outcome[T]:
         if not self.failed and not self.unreachable:
             return ""
         first = next((item for item in self.items if item.failed), self)
-        return str(first.message or "the host did not answer").rstrip(". ")
+        return (first.message or "the host did not answer").rstrip(". ")
 
     @functools.cached_property
     def value(self) -> T | None:
@@ -78,7 +81,7 @@ class Outcome[T]:
 
     def read_as[U](self, kind: type[U]) -> U:
         """Parse the result however the task ended, for the facts that a module also returns when it fails."""
-        return self._decode(kind, with_severities(self._registered), self._path)
+        return self._decode(kind, self._registered, self._path)
 
     def _decode[U](self, kind: type[U], value: t.Any, path: str) -> U:
         return decode(kind, value, path)

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import abridged
-from ....module_utils.yaml_text import as_options
 from .plan import Play
 
 
@@ -30,4 +30,4 @@ def groups_remedy(play: Play, own: t.Collection[str], foreign: t.Collection[str]
             variables[variable] = f"own_{role}"
             missing.append(f"{abridged(needed, 20)} into a new inventory group own_{role}")
     creation = f"put {' and '.join(missing)}, and " if missing else ""
-    return f"{creation}add {as_options(variables)}"
+    return say.text(t"{creation}add {say.options(variables)}")

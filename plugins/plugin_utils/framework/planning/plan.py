@@ -9,6 +9,7 @@ import copy
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import Json, encode
 from ....module_utils.errors import Refused, SwarmError
 from ..settings.swarm_settings import PlaySettings, SwarmSettings
@@ -252,11 +253,11 @@ class NextStep:
 
     def __str__(self) -> str:
         separator = "\n" if "\n" in self.command else " "
-        return f"To {self.purpose}:{separator}{self.command}"
+        return say.text(t"To {self.purpose}:{separator}{self.command}")
 
 
-CHECK_HEALTH = NextStep("check the swarm", "ansible-playbook quorate.swarm.health")
-LIST_BACKUPS = NextStep("see all backups", "ansible-playbook quorate.swarm.list_backups")
+CHECK_HEALTH = NextStep("check the swarm", say.playbook("health"))
+LIST_BACKUPS = NextStep("see all backups", say.playbook("list_backups"))
 
 
 @dataclasses.dataclass(kw_only=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ....module_utils.yaml_text import as_options
+from ....module_utils import say
 from .plan import Play
 
 
@@ -20,7 +20,7 @@ def repetition(play: Play, variables: t.Mapping[str, object], withdrawn: t.Seque
     """
     if not play.command:
         without = f"without {' and '.join(withdrawn)}, and " if withdrawn else ""
-        return f"repeat your command {without}with: {as_options(variables)}"
+        return say.text(t"repeat your command {without}with: {say.options(variables)}")
     words: list[str] = []
     dropped = set()
     for word in shlex.split(play.command):
@@ -31,4 +31,4 @@ def repetition(play: Play, variables: t.Mapping[str, object], withdrawn: t.Seque
         else:
             words.append(word)
     set_elsewhere = {name: "false" for name in withdrawn if name not in dropped}  # as in a file of variables
-    return f"run: {shlex.join(words)} {as_options({**variables, **set_elsewhere})}"
+    return say.text(t"run: {shlex.join(words)} {say.options({**variables, **set_elsewhere})}")

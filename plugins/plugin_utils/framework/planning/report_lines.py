@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.quorum import QuorumHealth
 from .host_info import HostInfo, HostInfos
-from .lines import failed, prefixed
 from .outcome import Outcome
 from .plan import Plan
 from .swarms import Swarm, strays
@@ -48,14 +48,14 @@ def report_swarms[T](
         subject = f"swarm {swarm.cluster_id} {location}"
         outcome = outcomes.get(swarm.host or "")
         if not swarm.problem and outcome and outcome.value is not None:
-            report.lines.append(prefixed(f"{subject}: ", describe(outcome.value)))
+            report.lines.append(say.prefixed(f"{subject}: ", describe(outcome.value)))
             continue
         problem = swarm.problem or (outcome.cause if outcome else "") or "the host did not answer"
         if not swarm.host and any(info.state == "quorum_lost" for info in swarm.infos.values()):
             problem += f". {_RECOVER}"
         elif not swarm.host and any(info.state == "locked" for info in swarm.infos.values()):
             problem += ". First unlock the managers: ansible-playbook quorate.swarm.unlock"
-        failure = prefixed(f"{subject}: ", failed(problem))
+        failure = say.prefixed(f"{subject}: ", say.failed(problem))
         report.lines.append(failure)
         report.failures.append(failure)
     report.failures += [f"host {host}: FAILED: {problem}" for host, problem in strays(infos, swarms).items() if problem]

@@ -1,22 +1,18 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Completes the options of a module from the shared settings, and names them as variables in its errors."""
+"""Completes the options of a module from the shared settings, and names the variable that sets each."""
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from ansible.module_utils.secrets import register_secret
 
 from ....module_utils.parsing.keys import secret_parts, split_unlock_keys
 from .resolver import Settings, is_set
-from .specs import SHARED_ROLE, options_of, spec_of
+from .specs import SHARED_ROLE, options_of
 
-#: A path, or the name of an object.
-_SETTING = re.compile(r"\b(?P<verb>[Ss]et) (?P<name>\w+_\w+)(?: to true|=true)?(?![\w=]| to false| or )")
-_USERS_TEXT = r"(?<![^\s=])[^\s=/]*/\S*|\b(?:volume|service|container|stack|network) \w+"
 #: The modules that stop or move tasks.
 _WITH_VOLUMES = frozenset(
     "backup bring_back data_arrival hold maintenance move node rebalance recover repair restore unlock unpark".split()
@@ -81,24 +77,10 @@ def module_options(module: str, arguments: t.Mapping[str, t.Any], settings: Sett
     return options
 
 
-def with_variable_names(text: str, role: str, paths: t.Iterable[str] = ()) -> str:
-    """Replace the options in a module's message by the role's variables, as replace_state by restore_replace_state.
-
-    A switch that the message says to set becomes an option of the command line. The user's `paths` stay
-    as they are, and so does any word that is part of a path or names a volume or a service.
-    """
-    names = {option: variable for option, (variable, dummy) in SHARED_OPTIONS.items()}
-    names.update({name[len(role) + 1 :]: name for name in options_of(role)} if role != SHARED_ROLE else {})
-    # A single word, such as archive, is usually not meant as an option.
-    words = sorted((name for name in names if "_" in name), key=len, reverse=True)
-    verbatim = "|".join([*map(re.escape, sorted(paths, key=len, reverse=True)), _USERS_TEXT])
-    pattern = rf"{verbatim}|(?<![\w.-])({'|'.join(words)})s?\b(?![.-]\w)"
-    renamed = re.sub(pattern, lambda match: names[match[1]] if match[1] else match[0], text)
-    return _SETTING.sub(_as_option, renamed)
-
-
-def _as_option(setting: re.Match[str]) -> str:
-    """Write "Set restore_move_address" as it is typed, if that variable is a switch."""
-    if spec_of(setting["name"]).get("type") != "bool" or setting["name"].endswith("_confirmed"):
-        return setting[0]
-    return f"{'Add' if setting['verb'] == 'Set' else 'add'} -e {setting['name']}=true"
+def variable_of(option: str, role: str) -> str:
+    """Return the variable by which a role sets a module's option, such as restore_replace_state. Empty if it has none."""
+    if not role:
+        return ""
+    if role != SHARED_ROLE and f"{role}_{option}" in options_of(role):
+        return f"{role}_{option}"
+    return SHARED_OPTIONS[option][0] if option in SHARED_OPTIONS else ""

@@ -15,7 +15,7 @@ from ansible.module_utils.common.validation import check_type_dict
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 
-from ....module_utils.yaml_text import as_options
+from ....module_utils import say
 from .near_miss import is_near_miss
 from .removed_names import REMOVED
 from .resolver import Settings
@@ -37,7 +37,7 @@ def check_extra_vars(settings: Settings) -> None:
     if "swarm_data_points" in settings.extra_vars:
         problems += _replaced_points(context.CLIARGS.get("extra_vars") or ())
     if problems:
-        raise AnsibleTemplatePluginError(" ".join(problems))
+        raise AnsibleTemplatePluginError(say.join(" ", problems))
 
 
 def _replaced_points(arguments: t.Iterable[str]) -> list[str]:
@@ -51,8 +51,12 @@ def _replaced_points(arguments: t.Iterable[str]) -> list[str]:
             combined.update(last)
     if combined.keys() == last.keys():
         return []
-    option = as_options({"swarm_data_points": {name: str(point) for name, point in combined.items()}})
-    return [f"swarm_data_points is given more than once, and Ansible would use only the last. Combine them: {option}"]
+    option = say.options({"swarm_data_points": {name: str(point) for name, point in combined.items()}})
+    return [
+        say.text(
+            t"swarm_data_points is given more than once, and Ansible would use only the last. Combine them: {option}"
+        )
+    ]
 
 
 def warn_of_misspellings(settings: Settings, names: t.Collection[str]) -> None:

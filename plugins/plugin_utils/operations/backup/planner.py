@@ -9,12 +9,13 @@ import dataclasses
 import posixpath
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.results.backup import BackupResult
 from ....module_utils.results.steps import total_seconds
 from ...framework.planning.blank_managers import report_blank_managers
 from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.planning.lines import detail, failed, prefixed
+from ...framework.planning.lines import detail
 from ...framework.planning.options.backup import BackupOptions
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
@@ -186,7 +187,9 @@ def report(play: Play) -> BackupReport:
         result.swarms.append(entry)
         result.add_metrics(play.for_hosts(swarm.infos).shared, _metrics(backup, own_copies))
         if entry.problem:
-            result.failures.append(prefixed(f"swarm {swarm.cluster_id} on {swarm.host}: ", failed(entry.problem)))
+            result.failures.append(
+                say.prefixed(f"swarm {swarm.cluster_id} on {swarm.host}: ", say.failed(entry.problem))
+            )
         if play.check:
             result.verdict.append(f"Swarm {swarm.cluster_id} would be backed up on {swarm.host} ({choice.method}).")
         else:
@@ -283,7 +286,7 @@ def swarm_backup(swarm: Swarm, backup: BackupResult, copies: t.Sequence[CopyResu
 
 
 def _copy_problems(copies: t.Sequence[CopyResult]) -> str:
-    return " ".join(copy.problem for copy in copies if copy.problem)
+    return say.join(" ", (copy.problem for copy in copies if copy.problem))
 
 
 def _metrics(backup: BackupResult, copies: t.Sequence[CopyResult]) -> t.Iterator[MetricsFile]:
@@ -315,4 +318,4 @@ def describe_backup(backup: BackupResult, copies: t.Sequence[CopyResult]) -> str
         parts.append(f"{len(backup.removed)} older removed on the manager")
     line = ", ".join(parts)
     problem = _copy_problems(copies)
-    return f"{line}; FAILED afterwards: {problem}" if problem else line
+    return say.text(t"{line}; FAILED afterwards: {problem}") if problem else line

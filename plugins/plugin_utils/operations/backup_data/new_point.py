@@ -10,6 +10,7 @@ import functools
 import posixpath
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.storage import rendered
 from ....module_utils.host.id_ranges import id_range_of
 from ....module_utils.results.archive_fetch import FetchedArchive
@@ -130,7 +131,9 @@ class NewPoint:
             for image in self.extra_images_from(node_id):
                 cause = result.skipped_images.get(image.id) or self.play.outcome("saved", object, host).cause
                 if cause and image.id not in stored:
-                    notes.append(f"The image of {', '.join(image.services)} was not saved from {host}. {cause}")
+                    notes.append(
+                        say.text(t"The image of {', '.join(image.services)} was not saved from {host}. {cause}")
+                    )
         return notes
 
     @functools.cached_property
@@ -206,7 +209,9 @@ class NewPoint:
         made = self.play.outcome("archived", BackupResult, self.manager)
         fetched = self.play.outcome("fetched", FetchedArchive, self.manager)
         if made.value is None or fetched.value is None:
-            return None, [f"{self.manager}: {made.cause or fetched.cause or 'the raft archive was not made'}."]
+            return None, [
+                say.text(t"{self.manager}: {made.cause or fetched.cause or 'the raft archive was not made'}.")
+            ]
         if (made.value.checksum or "") != fetched.value.checksum:
             return None, [f"{self.manager}: the raft archive changed before it was fetched."]
         name = posixpath.basename(made.value.archive)
@@ -266,7 +271,7 @@ class NewPoint:
             host = self._swarm.hosts[node_id]
             cause = self.play.outcome("saved", object, host).cause
             if cause and not self._has_required_work(node_id):
-                yield f"The read-only bind mounts of {host} were left out: {cause}"
+                yield say.text(t"The read-only bind mounts of {host} were left out: {cause}")
 
     def _node_failures(self, copies: t.Sequence[Copy], images: t.Sequence[SavedImage]) -> t.Iterator[str]:
         for node_id in filter(self._has_required_work, self.busy_nodes):
@@ -279,10 +284,12 @@ class NewPoint:
             missing += [f"image {image_id[:19]}" for image_id in self.images_from(node_id) if image_id not in settled]
             cause = self.play.outcome("saved", object, host).cause
             if cause.startswith(_NO_RESULT):
-                cause = f"its module was killed or has crashed ({cause}). See the journal of {host}, and run again"
+                cause = say.text(
+                    t"its module was killed or has crashed ({cause}). See the journal of {host}, and run again"
+                )
             if cause or (missing and not self.play.check):
                 lacking = f"{', '.join(missing)} of {host} is missing" if missing else host
-                yield f"{lacking}: {cause or 'the host did not answer'}."
+                yield say.text(t"{lacking}: {cause or 'the host did not answer'}.")
 
     def _service(self, name: str) -> PointService:
         return recorded_service(self._swarm.services[name].facts, self.selection.settings[name])

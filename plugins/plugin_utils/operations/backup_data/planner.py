@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.engine.services.storage import BACKUP
 from ....module_utils.errors import Refused
 from ....module_utils.moment import moment_text
-from ...framework.planning.lines import warning
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
 from ...framework.planning.swarms import describe_states, swarms_of
@@ -121,7 +121,7 @@ def plan(play: Play) -> BackupDataPlan:
         decided.searches.update(point.selection.searches)
         if play.check:
             decided.lines += plan_lines(point)
-        decided.lines += [warning(image.limitation) for image in point.images.images.values() if image.limitation]
+        decided.lines += [say.warning(image.limitation) for image in point.images.images.values() if image.limitation]
     return decided
 
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import abridged, counted
-from ...framework.planning.lines import detail, prefixed
+from ...framework.planning.lines import detail
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan
 from ...stores.points.access.repositories import COPIES
@@ -37,7 +38,7 @@ def report_copies(cluster_id: str, outcome: Outcome[CopiedPoints], summary: Plan
         for line in _lines(copy, check=check):
             # Retention usually does the same in every repository.
             is_repeated = line in summary.lines and line.startswith(("Removed", "Kept"))
-            labelled = prefixed(f"copy {label}: ", line)
+            labelled = say.prefixed(f"copy {label}: ", line)
             is_in_verdict = not copy.removed and line.startswith(("Copied and checked", "Nothing was missing"))
             summary.lines.append(detail(labelled) if is_repeated or is_in_verdict else labelled)
         if not check:

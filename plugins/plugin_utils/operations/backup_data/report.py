@@ -9,10 +9,11 @@ import collections
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import abridged, counted, size_text
 from ....module_utils.results.data_backup import DataBackupResult
 from ...framework.planning.blank_managers import report_blank_managers
-from ...framework.planning.lines import condensed, detail, warning
+from ...framework.planning.lines import condensed, detail
 from ...framework.planning.plan import LIST_BACKUPS, Plan, Play
 from ...framework.planning.swarms import strays, swarms_of
 from ...stores.metrics.metrics import MetricsFile, data_run_metrics, point_metrics, readiness_metrics
@@ -75,11 +76,13 @@ def report_run(play: Play, points: t.Sequence[NewPoint], problems: t.Mapping[str
         # A swarm that is not set up for data backups may have no repository.
         is_set_up = point.shared.swarm_data_repository or point.shared.swarm_require_readiness
         if cause and point.selects_nothing and not is_set_up:
-            summary.lines.append(warning(f"swarm {point.cluster_id} selects no data, and is not backed up: {cause}"))
+            summary.lines.append(
+                say.warning(f"swarm {point.cluster_id} selects no data, and is not backed up: {cause}")
+            )
         else:
             if point.selects_nothing:
                 summary.lines.append(
-                    warning(f"swarm {point.cluster_id} selects no data, so only its state is backed up")
+                    say.warning(f"swarm {point.cluster_id} selects no data, so only its state is backed up")
                 )
             earlier_failures = len(summary.failures)
             stats.append(_report_point(play, point, summary))
@@ -120,7 +123,7 @@ def _unmatched_give_up(points: t.Sequence[NewPoint]) -> list[str]:
         for selector in point.give_up:
             matches[selector.text] |= point.comparison.matches(selector)
     return [
-        warning(f"{text} in backup_data_give_up matches nothing")
+        say.warning(f"{text} in backup_data_give_up matches nothing")
         for text, is_matched in matches.items()
         if not is_matched
     ]
@@ -179,16 +182,16 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *(note for result in results for note in result.notes),
         *_failed_during_pauses(play, new),
     ]
-    summary.lines += [warning(note) for note in notes]
+    summary.lines += [say.warning(note) for note in notes]
     summary.lines += selection_lines(new, point)
     if stored.removed:
         summary.lines.append(f"Removed older recovery points: {', '.join(stored.removed)}")
     summary.lines += stored.retention_lines
     if stored.damage:
-        summary.lines.append(warning(stored.damage))
+        summary.lines.append(say.warning(stored.damage))
         summary.failures.append(f"{subject}: {SEE_REPORT}")
     if stored.is_retention_postponed:
-        summary.lines.append(warning(f"retention is left to the next backup. {stored.retention_problem}"))
+        summary.lines.append(say.warning(f"retention is left to the next backup. {stored.retention_problem}"))
     elif stored.retention_problem:
         summary.failures.append(f"{subject}: the recovery point is stored, but: {stored.retention_problem}")
     verdict = "would be INCOMPLETE" if play.check else f"{point.id} is INCOMPLETE"

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import abridged
-from ...framework.planning.lines import condensed, detail, warning
+from ...framework.planning.lines import condensed, detail
 from ...stores.points.point.manifest import Point
 from ...stores.points.restore.standalone import describe_container
 from .empty_backups import empty_backup_notes
@@ -28,8 +29,10 @@ def selection_lines(new: NewPoint, point: Point) -> t.Iterator[str]:
         if hint := recipe_hint(new.selection, item):
             yield detail(hint) if new.comparison.lineages[item.key] in known else hint
     yield from _container_lines(point)
-    yield from map(warning, (*label_notes(new.selection.swarm), *standalone_notes(new.selection), *new.optional_notes))
-    yield from map(warning, empty_backup_notes(new.selection, point))
+    yield from map(
+        say.warning, (*label_notes(new.selection.swarm), *standalone_notes(new.selection), *new.optional_notes)
+    )
+    yield from map(say.warning, empty_backup_notes(new.selection, point))
 
 
 def _container_lines(point: Point) -> list[str]:

@@ -8,11 +8,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.activity import Activity, has_started
 from ....module_utils.listing import abridged
 from ....module_utils.workloads.move_record import is_being_moved
 from ....module_utils.workloads.overrides.restoring_label import RESTORING
-from ....module_utils.yaml_text import as_options
 from ...stores.points.backup.ledger import Key, LedgerComparison
 from ...stores.points.point.judgement import IN_TRANSIT, STAND_IN, SUBSTITUTE, copied_together, marked
 from ...stores.points.point.kept_dates import expiry_of, with_expiry
@@ -120,7 +120,9 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
     groups = {copy.lineage: group for group in copied_together(point) for copy in group}
     for copy in point.copies:
         baseline = review.of(copy.lineage)
-        give_up = f"ansible-playbook quorate.swarm.backup_data {as_options({'backup_data_give_up': copy.selector})}"
+        give_up = say.text(
+            t"ansible-playbook quorate.swarm.backup_data {say.options({'backup_data_give_up': copy.selector})}"
+        )
         if copy.flaw is STAND_IN.flaw and baseline.good:
             yield (
                 f"The copy of {point.describe(copy)} is SUSPECT: {copy.suspect}. The last dump, in {baseline.good.point}, "
@@ -156,7 +158,9 @@ def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Seq
         condition = "Look for the cause in the service's log. If the data is damaged"
     companions = "" if len(group) == 1 else ", together with the data that must match it"
     yield (
-        f"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: {reason}.{caveat} "
-        f"{condition}, restore that copy{companions}: ansible-playbook quorate.swarm.restore_data "
-        f"{as_options({'restore_data': names, 'swarm_recovery_point': kept.point})}"
+        say.text(
+            t"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: {reason}.{caveat} "
+            t"{condition}, restore that copy{companions}: ansible-playbook quorate.swarm.restore_data "
+            t"{say.options({'restore_data': names, 'swarm_recovery_point': kept.point})}"
+        )
     )

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.address import host_of
 from ....module_utils.engine import quorum
 from ....module_utils.engine.model import Node
@@ -141,7 +142,7 @@ def report(play: Play) -> Plan:
             members.append(host)
         else:
             reason = joining.join_failure(play, host) or play.host_infos("now")[host].why
-            failures.append(f"{host} is not in the swarm: {reason}")
+            failures.append(say.text(t"{host} is not in the swarm: {reason}"))
     cause = play.outcome("changed", object).cause or end.cause
     if cause:
         failures.append(cause)

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
+from ....module_utils import say
 from ....module_utils.results.bring_back import BringBackResult, ObjectOutcome
-from ....module_utils.yaml_text import as_options
 from ...framework.planning.lines import detail
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import Planner, Subject
@@ -36,7 +36,7 @@ def ask(play: Play) -> Preview:
     outcome = recreation.dry_run(play)
     found = outcome.value
     if found is None:
-        return Preview(failures=[f"{outcome.cause}."])
+        return Preview(failures=[say.text(t"{outcome.cause}.")])
     lines = recreation.source_lines(play, found)
     for entry in found.objects:
         lines += [f"{name_of(entry)}: {_origin(entry)}", *recreation.planned_details(entry)]
@@ -87,9 +87,11 @@ def report(play: Play) -> Plan:
         # By name: once a part of a stack is back, the rest looks as if it had been dropped from the stack.
         remaining = ",".join(recreation.selector_of(entry) for entry in result.objects if entry.created is False)
         remedy = (
-            f"To create the rest, add {as_options({'bring_back': remaining})}" if remaining else recreation.RUN_AGAIN
+            say.text(t"To create the rest, add {say.options({'bring_back': remaining})}")
+            if remaining
+            else recreation.RUN_AGAIN
         )
-        summary.failures.append(f"{outcome.cause}. {remedy}")
+        summary.failures.append(say.text(t"{outcome.cause}. {remedy}"))
     return summary
 
 

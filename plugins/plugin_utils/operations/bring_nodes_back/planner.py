@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
 from ....module_utils.parsing.lists import parse_list
@@ -20,10 +21,8 @@ from ....module_utils.results.unpark import UnparkResult
 from ....module_utils.workloads.finished_jobs import reruns_after_removal
 from ....module_utils.workloads.impact import Event
 from ....module_utils.workloads.workload import Workloads
-from ....module_utils.yaml_text import as_options
 from ...framework.planning import host_names
 from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.planning.lines import warning
 from ...framework.planning.options.bring_nodes_back import BringNodesBackOptions
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import Planner, Subject
@@ -143,13 +142,15 @@ def _add_removals(plan: ManagersPlan, play: Play, view: HostInfo) -> None:
             continue
         if may_join_later and (node.labels or node.availability != "active" or _is_constrained_to(workloads, node)):
             plan.lines.append(
-                f"Will keep the entry of {node.name}, so that a later join gets its labels, availability and services. "
-                f"If no host will replace it, run: ansible-playbook quorate.swarm.remove_node {as_options({'remove_node_node': node.id})}"
+                say.text(
+                    t"Will keep the entry of {node.name}, so that a later join gets its labels, availability and services. "
+                    t"If no host will replace it, run: ansible-playbook quorate.swarm.remove_node {say.options({'remove_node_node': node.id})}"
+                )
             )
             continue
         impact = joining.impact_on_unparked(workloads, [node.id], Event.DRAIN)
         if refusal := impact.refusal(f"remove the entry of {node.name}", prefix=SITE_PREFIX):
-            plan.lines.append(warning(str(refusal)))
+            plan.lines.append(say.warning(str(refusal)))
         else:
             plan.lines += [*impact.with_idle_nodes([node.id]).lines(), *reruns_after_removal(workloads, [node.id])]
             gone.append(node)
@@ -415,5 +416,5 @@ def _target_swarm(play: Play, *, with_quorum: bool = True) -> Swarm:
 
 
 def _name_manager(hosts: t.Iterable[str]) -> str:
-    choices = " or ".join(as_options({"bring_nodes_back_host": host}) for host in hosts)
-    return f"To name the swarm by one of its managers, add {choices}"
+    choices = say.join(" or ", (say.options({"bring_nodes_back_host": host}) for host in hosts))
+    return say.text(t"To name the swarm by one of its managers, add {choices}")

@@ -8,11 +8,12 @@ from __future__ import annotations
 import dataclasses
 import posixpath
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.listing import counted
 from ....module_utils.results.backup_info import BackupInfo
 from ...framework.output.plan_display import printable
-from ...framework.planning.lines import detail, failed
+from ...framework.planning.lines import detail
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
 from ...stores.archives.copies import CopyDestination
@@ -68,7 +69,7 @@ def report(play: Play) -> CopyReport:
         )
         result.verdict.append(f"  Archive: {posixpath.basename(archives[host])}")
         result.verdict += [f"  {'FAILED' if copy.problem else 'ok':<6}  {copy.target}" for copy in copies]
-    result.lines += map(failed, result.problems)
+    result.lines += map(say.failed, result.problems)
     return result
 
 
@@ -77,7 +78,7 @@ def _archives(play: Play) -> dict[str, str]:
     paths = {}
     for host, outcome in play.outcomes("info", BackupInfo).items():
         if outcome.value is None:
-            raise Refused(_ATTEMPTED, f"{host}: {outcome.cause}")
+            raise Refused(_ATTEMPTED, t"{host}: {outcome.cause}")
         if not outcome.value.archives:
             directory = play.for_host(host).shared.swarm_backup_directory
             remedy = "If another manager has it, add -e copy_archive_host=HOST. To make one: ansible-playbook quorate.swarm.backup"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.engine.services.purpose import is_declared_job
 from ....module_utils.errors import Refused
@@ -17,7 +18,7 @@ from ....module_utils.workloads.workload import Workloads
 from ...framework.planning import swarms
 from ...framework.planning.blank_managers import report_blank_managers
 from ...framework.planning.host_info import HostInfo
-from ...framework.planning.lines import detail, warning, with_brief
+from ...framework.planning.lines import detail, with_brief
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
 from ...framework.planning.swarm_workloads import SITE_PREFIX, require_no_move_on, shared_volumes, workloads_of
@@ -141,7 +142,7 @@ def _unused_data(seen: Observation, targets: list[Node]) -> t.Iterator[str]:
             stopped += [task for task in tasks if not task.node]
     for node in targets:
         if names := sorted({task.service for task in stopped if node.id in (task.home, *task.candidates)}):
-            yield warning(
+            yield say.warning(
                 f"{node.hostname} has data of stopped services, which cannot start on it after the drain: {', '.join(names)}. "
                 "Before you start them, run again with -e drain_managers_move_data=true"
             )
@@ -175,7 +176,7 @@ def _left_out(play: Play) -> list[str]:
     for host, problem in swarms.strays(play.infos, found).items():
         if problem and _is_drained_by_default(play, host):
             reasons.append(f"{host} was not drained: {problem}")
-    return [f"{reason}. To see what it needs: {CHECK_HEALTH.command}" for reason in reasons]
+    return [say.text(t"{reason}. To see what it needs: {CHECK_HEALTH.command}") for reason in reasons]
 
 
 def _is_drained_by_default(play: Play, host: str) -> bool:

@@ -9,11 +9,11 @@ import ipaddress
 import re
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.host.network.addresses import ENGINE_INTERFACES
 from ....module_utils.host.network.own_addresses import is_ip_address
 from ....module_utils.results.info import AddressInfo
 from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.runtime.ad_hoc import ad_hoc_command
 from .blocked_links import Link
 
 #: The interface of a user-defined bridge network has the start of the network's ID.
@@ -26,9 +26,9 @@ def bridge_remedy(infos: HostInfos, links: t.Iterable[Link]) -> str:
         for end, other in ((link.source, link.target), (link.target, link.source)):
             route = _connected_route(infos[end.host], other.address) if end.host else None
             if route and (advice := _advice(end.host, route.interface)):
-                return (
-                    f"{end.host} routes {other.address} into Docker's bridge {route.interface} ({_subnet(route)}). Keep "
-                    f"default-address-pools in daemon.json clear of the hosts' networks. {advice}"
+                return say.text(
+                    t"{end.host} routes {other.address} into Docker's bridge {route.interface} ({_subnet(route)}). Keep "
+                    t"default-address-pools in daemon.json clear of the hosts' networks. {advice}"
                 )
     return ""
 
@@ -48,8 +48,8 @@ def _subnet(own: AddressInfo) -> ipaddress.IPv4Network | ipaddress.IPv6Network:
 def _advice(host: str, interface: str) -> str:
     """The remedy for a bridge with a conflicting subnet. Empty for an interface that is not Docker's."""
     if bridge := _USER_BRIDGE.fullmatch(interface):
-        command = ad_hoc_command(host, f"docker network rm {bridge[1]}")
-        return f"Move the network's containers to one with another subnet, and remove it: {command}"
+        command = say.ad_hoc(host, f"docker network rm {bridge[1]}")
+        return say.text(t"Move the network's containers to one with another subnet, and remove it: {command}")
     if interface in ENGINE_INTERFACES:
         how = "set bip in daemon.json" if interface == "docker0" else "create that network again with --subnet"
         return f"To move the bridge, {how}, and restart the engine. Until then, add a host route with ip route add"

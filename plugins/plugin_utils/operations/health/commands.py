@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
-from ....module_utils.yaml_text import as_options
 from ...swarm.applications.data_advice import services_with_data_on
 from ...swarm.applications.observation import Observation
 
@@ -21,8 +21,8 @@ def removal_advice(seen: Observation, node: Node, lead: str = "If it is gone for
     services = services_with_data_on(seen, node.id)
     if services:
         return f"It has the data of {', '.join(services)}, so do not remove it before that data is moved or restored"
-    return f"{lead}: ansible-playbook quorate.swarm.remove_node {as_options({'remove_node_node': node.id})}"
+    return say.text(t"{lead}: ansible-playbook quorate.swarm.remove_node {say.options({'remove_node_node': node.id})}")
 
 
 def rejoin_command(host: str) -> str:
-    return f"ansible-playbook quorate.swarm.rejoin_manager {as_options({'rejoin_manager_host': host})}"
+    return say.text(t"ansible-playbook quorate.swarm.rejoin_manager {say.options({'rejoin_manager_host': host})}")

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.host.journal import may_be_caused_by_swarm_state
 from ....module_utils.results.info import StartProblem
 from ....module_utils.results.repair import RepairResult
@@ -15,7 +16,6 @@ from ...framework.planning.host_info import HostInfo, HostInfos
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Play
 from ...framework.planning.swarms import api_host
-from ...framework.runtime.ad_hoc import ad_hoc_command, module_command
 from ...swarm.health.finding import Finding, Findings, clock_remedy
 from ...swarm.repair.advice import REPAIR, remedy_for
 from ...swarm.repair.choice import Diagnoses
@@ -102,7 +102,9 @@ class Troubles:
         for remedy, messages in by_remedy.items():
             has_failed = message or info.state in ("error", "inactive")
             what = f"{state}. Cause" if has_failed else "its engine would fail at the next start"
-            yield Finding(CANNOT_START, "error", f"{what}: {'; '.join(messages)}{self._gap(host)}", host, remedy=remedy)
+            yield Finding(
+                CANNOT_START, "error", say.text(t"{what}: {'; '.join(messages)}{self._gap(host)}"), host, remedy=remedy
+            )
         is_reported = info.state == "error" or (message and info.state in ("daemon_down", "unsettled"))
         if not problems and (is_reported or (diagnosis and diagnosis.damage and info.state == "inactive")):
             what = f"{state}. No damage was found on disk{self._gap(host)}"
@@ -116,10 +118,10 @@ class Troubles:
             f"its engine uses the data root {facts.engine.root_dir}, but there is swarm state in "
             f"{' and '.join(facts.unused_states)}"
         )
-        remedy = (
-            "If that state is obsolete, move it away. Otherwise correct data-root in daemon.json or on the command line "
-            "of dockerd, or remove a second installation of Docker. Then run: "
-            f"{module_command(host, 'swarm_engine', 'state=restarted')}"
+        remedy = say.text(
+            t"If that state is obsolete, move it away. Otherwise correct data-root in daemon.json or on the command line "
+            t"of dockerd, or remove a second installation of Docker. Then run: "
+            t"{say.module(host, 'swarm_engine', 'state=restarted')}"
         )
         yield Finding("other_data_root", "error", what, host, remedy=remedy)
 
@@ -149,7 +151,7 @@ class Troubles:
 
     def _gap(self, host: str) -> str:
         cause = self.outcomes[host].cause if host in self.outcomes else ""
-        return f" (the full diagnosis failed: {cause})" if cause else ""
+        return say.text(t" (the full diagnosis failed: {cause})") if cause else ""
 
     def _remedy_without_damage(self, host: str) -> str:
         info = self.infos[host]
@@ -160,14 +162,16 @@ class Troubles:
         if swarm_has_failed and diagnosis and diagnosis.damage:
             remedy = self._repair_remedy(host)
             if diagnosis.role == "manager" and api_host(self.infos, diagnosis.cluster_id):
-                return f"{remedy}. If it fails again, replace its state from the other managers: {rejoin_command(host)}"
+                return say.text(
+                    t"{remedy}. If it fails again, replace its state from the other managers: {rejoin_command(host)}"
+                )
             return remedy
         state = "started" if info.state == "daemon_down" else "restarted"
-        return f"Remove the cause, then run: {module_command(host, 'swarm_engine', f'state={state}')}"
+        return say.text(t"Remove the cause, then run: {say.module(host, 'swarm_engine', f'state={state}')}")
 
     def _keep_from_starting(self, host: str) -> str:
         remedy = f"Do not start or restart Docker, and do not reboot the host, until {CANNOT_START} is fixed"
         if self.infos[host].state != "daemon_down":  # stopping the socket would stop the engine
             return remedy
         stop = f"systemctl stop {self.play.for_host(host).shared.swarm_engine_service or 'docker'}.socket"
-        return f"{remedy}. Any docker command starts the engine unless you run: {ad_hoc_command(host, stop)}"
+        return say.text(t"{remedy}. Any docker command starts the engine unless you run: {say.ad_hoc(host, stop)}")

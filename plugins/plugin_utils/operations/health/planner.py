@@ -13,15 +13,16 @@ import contextlib
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
+from ....module_utils.message import Severity, severity_of
 from ....module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ....module_utils.results.repair import RepairResult
 from ....module_utils.results.unlock_key import UnlockKeyResult
-from ....module_utils.yaml_text import as_options
 from ...framework.output.notices import Notice, heading, merged_lines
 from ...framework.planning.blank_managers import IN_NO_SWARM, blank_managers
 from ...framework.planning.host_info import HostInfos
-from ...framework.planning.lines import Severity, detail, prefixed, severity_of, with_brief, with_severity
+from ...framework.planning.lines import detail, with_brief
 from ...framework.planning.options.swarm import SwarmOptions
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
@@ -318,7 +319,7 @@ def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
     has_swarm = info.state != "inactive" or host in troubles.diagnoses or info.facts.unused_states
     findings = [_describe(finding) for finding in troubles.findings(host)] if has_swarm else []
     if findings:
-        problem = f"{info.why}, and its swarm is unknown. {' '.join(findings)}"
+        problem = say.text(t"{info.why}, and its swarm is unknown. {say.join(' ', findings)}")
     return StrayHost(host, info.state, problem, info.facts.engine.root_dir)
 
 
@@ -371,15 +372,15 @@ def _report_lines(play: Play, result: HealthResult) -> list[str]:
             lines += volume_lines(swarm.data)
         if swarm.readiness:
             answer = forecast(swarm.readiness, now)
-            lines += [*service_lines(swarm.readiness, now), with_brief(f"  {answer}", answer)]
+            lines += [*service_lines(swarm.readiness, now), with_brief(t"  {answer}", answer)]
         findings = _as_printed(swarm)
         dormant = [finding for finding in findings if _is_dormant(finding, result.others)]
         current = [finding for finding in findings if finding not in dormant]
         for line in _finding_lines(current, fatal):
             severity, finding_text = line.split(" ", 1)
-            lines.append(with_brief(prefixed("  ", line), f"{severity} {where}{finding_text}"))
-        lines += [detail(prefixed("  ", line)) for line in _finding_lines(dormant, fatal)]
-    lines += [with_severity(f"ERROR {error}", Severity.ERROR) for error in _inventory_errors(result)]
+            lines.append(with_brief(say.prefixed("  ", line), f"{severity} {where}{finding_text}"))
+        lines += [detail(say.prefixed("  ", line)) for line in _finding_lines(dormant, fatal)]
+    lines += [say.with_severity(t"ERROR {error}", Severity.ERROR) for error in _inventory_errors(result)]
     lines += [_stray_line(other, result.swarms, managers) for other in result.others if not other.problem]
     return lines
 
@@ -407,14 +408,14 @@ def _stray_line(other: StrayHost, swarms: t.Sequence[SwarmHealth], managers: t.C
     if not swarms:
         remedy = "Run quorate.swarm.restore if it has lost its swarm, or quorate.swarm.bootstrap for a new one"
     elif all(swarm.host for swarm in swarms):
-        remedy = (
-            "Run quorate.swarm.restore if it has lost its own swarm. To see the plan that joins it to a running one: "
-            f"ansible-playbook quorate.swarm.rejoin_manager {as_options({'rejoin_manager_host': other.host})}"
+        remedy = say.text(
+            t"Run quorate.swarm.restore if it has lost its own swarm. To see the plan that joins it to a running one: "
+            t"ansible-playbook quorate.swarm.rejoin_manager {say.options({'rejoin_manager_host': other.host})}"
         )
     else:
         remedy = "If it was a manager, its vote is lost, and it cannot join before quorum_lost is fixed"
-    return with_severity(
-        f"WARNING host {other.host}: {IN_NO_SWARM}{data_root}. {CHECK_MOUNT}. {remedy}.",
+    return say.with_severity(
+        t"WARNING host {other.host}: {IN_NO_SWARM}{data_root}. {CHECK_MOUNT}. {remedy}.",
         Severity.WARNING,
     )
 
@@ -425,12 +426,12 @@ def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str]) -> li
     A finding that fails the run keeps its own line, which the error refers to. Others share one if they are alike.
     """
     lines = [
-        with_severity(f"{finding.severity.upper()} {_describe(finding)}", Severity(finding.severity))
+        say.with_severity(t"{finding.severity.upper()} {_describe(finding)}", Severity(finding.severity))
         for finding in findings
         if _fails_run(finding, fatal)
     ]
     notices = (
-        Notice(Severity(finding.severity), finding.id, finding.object, finding.what, f"{finding.remedy}.")
+        Notice(Severity(finding.severity), finding.id, finding.object, finding.what, say.text(t"{finding.remedy}."))
         for finding in findings
         if not _fails_run(finding, fatal)
     )
@@ -447,7 +448,7 @@ def _failures(play: Play, result: HealthResult) -> list[str]:
     for swarm in result.swarms:
         fatal = _fatal(play, hosts_in(swarm))
         failures += [
-            f"swarm {swarm.cluster_id}: {_describe(finding)}"
+            say.text(t"swarm {swarm.cluster_id}: {_describe(finding)}")
             for finding in _as_printed(swarm)
             if _fails_run(finding, fatal)
         ]
@@ -458,11 +459,11 @@ def _failures(play: Play, result: HealthResult) -> list[str]:
 
 
 def _describe(finding: Finding) -> str:
-    return f"{heading(finding.id, finding.object)}: {finding.what}. {finding.remedy}."
+    return say.text(t"{heading(finding.id, finding.object)}: {finding.what}. {finding.remedy}.")
 
 
 def _inventory_errors(result: HealthResult) -> list[str]:
-    errors = [f"host {other.host}: {other.problem}" for other in result.others if other.problem]
+    errors = [say.text(t"host {other.host}: {other.problem}") for other in result.others if other.problem]
     if not result.swarms and not errors:
         return ["no swarm was found: no host of this play is a manager"]
     return errors

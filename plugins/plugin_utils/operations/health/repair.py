@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.address import host_of
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
@@ -15,7 +16,6 @@ from ....module_utils.workloads.impact import Event, Impact, impact_of
 from ....module_utils.workloads.workload import Workloads
 from ...framework.keys.rotation import STORE_KEY
 from ...framework.planning.host_names import hosts_named
-from ...framework.planning.lines import failed
 from ...framework.planning.plan import Play
 from ...framework.planning.swarm_workloads import SITE_PREFIX, shared_volumes, workloads_of
 from ...framework.planning.swarms import swarms_of
@@ -83,7 +83,7 @@ def plan_repairs(
     requested = [member for member in swarm.members if member.host in named and member not in broken]
     for member in [*broken, *requested]:
         if member in requested and member.is_manager and swarm.autolock and not has_key:
-            lines.append(failed(f"{member.name} will not be restarted: {_WITHOUT_KEY}"))
+            lines.append(say.failed(f"{member.name} will not be restarted: {_WITHOUT_KEY}"))
             continue
         replacement = ""
         if remedy == "replace":
@@ -94,7 +94,7 @@ def plan_repairs(
         reasons = (_obstacle(swarm, troubles, workloads, node, action, replacement) for node, action in actions)
         if problem := next(filter(None, reasons), ""):
             subject = f" by {worker.name}, which needs a restart" if worker else ""
-            lines.append(f"{member.name} will not be {PAST_TENSE[remedy]}{subject}: {problem}")
+            lines.append(say.text(t"{member.name} will not be {PAST_TENSE[remedy]}{subject}: {problem}"))
             continue
         if remedy == "replace" and (services := ", ".join(services_with_data_on(seen, member.node_id))):
             if not workloads.policy.allow_empty:
@@ -217,7 +217,7 @@ def reason_to_skip(swarm: SwarmSummary, member: NodeHealth, obstacle: str, remed
         return f"the state of its swarm is not certain: {', '.join(uncertain)}"
     for finding in swarm.findings:
         if finding.id == "stale_manager" and member.node_id in finding.object:
-            return f"its entry is stale. {finding.remedy}"
+            return say.text(t"its entry is stale. {finding.remedy}")
     if member.state == "locked":
         return f"it is locked, and a restart does not unlock it. Unlock it: {UNLOCK}"
     if remedy == "replace":

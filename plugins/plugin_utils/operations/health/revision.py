@@ -9,8 +9,8 @@ import dataclasses
 import re
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.task_errors import MISSING_IMAGE
-from ....module_utils.yaml_text import as_options
 from ...stores.points.point.manifest import Point, created_of
 from ...stores.points.restore.moved_tags import MovedTags
 from ...stores.points.sources.services import Service
@@ -42,9 +42,11 @@ def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest
     reference = services[name].facts.image
     for image in latest.images_of.get(name, ()):
         if image.matches(reference) and not image.limitation:
-            command = f"ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': f'image/{name}'})}"
-            remedy = (
-                f"A recovery point has this image. To restore it and no data: {command}. Otherwise: {finding.remedy}"
+            command = say.text(
+                t"ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': f'image/{name}'})}"
+            )
+            remedy = say.text(
+                t"A recovery point has this image. To restore it and no data: {command}. Otherwise: {finding.remedy}"
             )
             return dataclasses.replace(finding, remedy=remedy)
     return finding
@@ -53,5 +55,5 @@ def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest
 def with_moved_tag(finding: Finding, tags: MovedTags) -> Finding:
     """If a failing service has another image than at its backup, start the remedy with the way back."""
     moved = tags.find(finding.object) if finding.id == BELOW_REPLICAS else ()
-    text = ". ".join(map(str, moved))
-    return dataclasses.replace(finding, remedy=f"{text}. Otherwise: {finding.remedy}") if text else finding
+    text = say.join(". ", map(str, moved))
+    return dataclasses.replace(finding, remedy=say.text(t"{text}. Otherwise: {finding.remedy}")) if text else finding

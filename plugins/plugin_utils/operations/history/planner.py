@@ -10,13 +10,13 @@ import json
 import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import encode
 from ....module_utils.errors import Refused
 from ....module_utils.moment import moment
 from ....module_utils.parsing.object_names import suggestion
 from ....module_utils.results.archive_fetch import FetchedArchive
 from ....module_utils.results.history import FieldValue, HistoryEvent, HistoryResult
-from ....module_utils.yaml_text import as_options
 from ...framework.output.layout import table
 from ...framework.planning.host_info import HostInfo, HostInfos
 from ...framework.planning.lines import detail, with_brief
@@ -118,7 +118,7 @@ def report(play: Play) -> HistoryReport:
         if fetched.failed:
             result.failures.append(f"{source} on {host}: FAILED: the archive could not be fetched, see above")
         elif log.value is None:
-            result.failures.append(f"{source} on {host}: FAILED: {log.cause}")
+            result.failures.append(say.text(t"{source} on {host}: FAILED: {log.cause}"))
         else:
             result.lines += _section(own, host, source, log.value)
             kind = "difference" if own.options_for(HistoryOptions).compared_with else "change"
@@ -149,7 +149,7 @@ def _options_for_log(play: Play, host: str) -> str:
     site = play.shared
     if site.swarm_archive:
         given = {"swarm_archive": site.swarm_archive, "swarm_archive_on": site.swarm_archive_on}
-        return f" {as_options({name: value for name, value in given.items() if value})}"
+        return f" {say.options({name: value for name, value in given.items() if value})}"
     swarms = swarms_of(play.infos)
     hosts = next((swarm.infos for swarm in swarms if host in swarm.infos), [host])
     return f" --limit {shlex.quote(','.join(hosts))}" if len(swarms) > 1 else ""
@@ -232,8 +232,8 @@ def _notes(log: HistoryResult, source: str) -> t.Iterator[str]:
     )
     removals = [event for event in log.events if event.action == "remove" and event.kind in _RECREATABLE]
     if removals:
-        options = as_options({"bring_back": _last_removed(removals)})
-        yield f"To undo the last removal: ansible-playbook quorate.swarm.bring_back {options}{source}"
+        options = say.options({"bring_back": _last_removed(removals)})
+        yield say.text(t"To undo the last removal: ansible-playbook quorate.swarm.bring_back {options}{source}")
     if log.missing:
         yield f"{log.missing} entries are missing from this log, because the manager was offline. Choose another manager with --limit."
     if log.sealed:

@@ -7,14 +7,15 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.archive.choice import is_latest
 from ....module_utils.archive.manifest import time_of_name
 from ....module_utils.encoding import Json, encode
 from ....module_utils.errors import Refused
 from ....module_utils.listing import counted
+from ....module_utils.message import Severity
 from ....module_utils.results.archive_fetch import ArchiveListing
 from ....module_utils.results.archive_info import StoredArchives
-from ...framework.planning.lines import Severity, warning, with_severity
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner, Scope
@@ -77,7 +78,7 @@ class BackupList(Plan):
 
     def add_archives(self, place: str, outcome: Outcome[StoredArchives], cluster_id: str) -> None:
         if outcome.value is None:
-            self.unread.append(UnreadPlace(place, f"{outcome.cause or 'the host did not answer'}."))
+            self.unread.append(UnreadPlace(place, say.text(t"{outcome.cause or 'the host did not answer'}.")))
             return
         archives = [archive for archive in outcome.value.archives if cluster_id in ("", archive.cluster_id)]
         self.archives += [{"place": place, **encode(archive)} for archive in archives]
@@ -91,7 +92,7 @@ class BackupList(Plan):
         if repository.points or not repository.problems:
             self.lines += point_lines(repository.name, repository.points)
         if repository.damage:
-            self.lines.append(warning(repository.damage))
+            self.lines.append(say.warning(repository.damage))
 
 
 @PLANNER.phase(scope=Scope.HOST, settings=["copy"])
@@ -159,7 +160,9 @@ def report(play: Play) -> BackupList:
     for number, repository in enumerate(repositories):
         if repository not in repositories[:number]:  # swarms may share a repository
             found.add_points(repository)
-    unread = [with_severity(f"NOT READ: {source.place}: {source.problem}", Severity.WARNING) for source in found.unread]
+    unread = [
+        say.with_severity(t"NOT READ: {source.place}: {source.problem}", Severity.WARNING) for source in found.unread
+    ]
     found.lines += unread
     if not (found.archives or found.points):
         found.failures = unread

@@ -8,6 +8,7 @@ from __future__ import annotations
 import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.engine.quorum import managers_of, stop_reasons
 from ....module_utils.engine.releases import defects_of_upgrade
@@ -116,7 +117,7 @@ def workload_problem(workloads: Workloads, nodes: t.Sequence[Node], *, allow_out
             f"{'; '.join(down)}. These tasks cannot move, and would be down while their node is maintained. They "
             f"then restart on the same node. {_ACCEPT_OUTAGE}."
         )
-    return " ".join([*problems, *paused[:1]])  # a command comes last
+    return say.join(" ", [*problems, *paused[:1]])  # a command comes last
 
 
 def workload_advice(workloads: Workloads, nodes: t.Iterable[Node], *, allow_outage: bool) -> t.Iterator[str]:

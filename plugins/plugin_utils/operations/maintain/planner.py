@@ -8,12 +8,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged, counted
 from ....module_utils.moment import moment_text
 from ....module_utils.workloads.node_rules import LastMaintenance, MaintenanceRecord
-from ...framework.planning.lines import detail, failed, to_do
+from ...framework.planning.lines import detail, to_do
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import CHECK_HEALTH, Play
 from ...framework.planning.planner import EACH_SWARM, Planner, Scope
@@ -72,7 +73,7 @@ def plan(play: Play) -> MaintainPlan:
     if len(swarms) == 1:  # of several, the backup leaves out the one that it refuses
         require_later_copies(play, decided.fresh)
     decided.left_out += _skipped_strays(play, health)
-    skips = [failed(reason) for reason in decided.left_out]
+    skips = [say.failed(reason) for reason in decided.left_out]
     decided.lines += skips if decided.nodes else map(detail, skips)  # without a plan, the report follows at once
     if decided.nodes:
         decided.intent = f"{counted(len(decided.nodes), 'node')} will be drained, maintained and returned to service."
@@ -234,12 +235,12 @@ def report(play: Play) -> MaintainReport:
                 result.failures.append(f"Stopped after the maintenance of {host}: {broken}")
         elif step.id in out_of_service:
             remedy = "Repair it and run again to resume with this node"
-            result.failures.append(f"{host} is out of service: {progress.failure()}. {remedy}.")
+            result.failures.append(say.text(t"{host} is out of service: {progress.failure()}. {remedy}."))
         elif progress.has_started and step.id not in nodes:
             remedy = "Run again when a manager answers"
             result.failures.append(f"{host} may be out of service: {progress.failure()}. {remedy}.")
         elif progress.has_started:
-            result.failures.append(f"{host} is in service as before: {progress.failure()}.")
+            result.failures.append(say.text(t"{host} is in service as before: {progress.failure()}."))
         else:
             waiting.append(host)
     for hosts in decided.swarms.values():

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.moment import moment
 from ....module_utils.results.backup_info import BackupInfo
 from ....module_utils.results.maintenance import MaintenanceResult
@@ -121,7 +122,9 @@ def backup_problems(play: Play) -> dict[str, str]:
         if problem:
             cluster_id = rehearsal.cluster_id
             engine = ", ".join(rehearsal.packages)
-            problems[cluster_id] = f"swarm {cluster_id} failed the test restore on the new engine ({engine}): {problem}"
+            problems[cluster_id] = say.text(
+                t"swarm {cluster_id} failed the test restore on the new engine ({engine}): {problem}"
+            )
     return problems
 
 

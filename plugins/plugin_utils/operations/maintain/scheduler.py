@@ -8,12 +8,13 @@ from __future__ import annotations
 import shlex
 from pathlib import Path
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.workloads.impact import Event, impact_of
 from ....module_utils.workloads.node_rules import MAINTAINED, LastMaintenance, MaintenanceRecord, as_in_service
 from ....module_utils.workloads.workload import Workloads
 from ...framework.planning.host_info import SILENT_STATES, HostInfo, describe_state
-from ...framework.planning.lines import Row, detail, warning, with_brief
+from ...framework.planning.lines import Row, detail, with_brief
 from ...framework.planning.plan import Play
 from ...framework.planning.swarm_workloads import shared_volumes, workloads_of
 from ...framework.settings.listed_workers import is_listed_worker
@@ -81,7 +82,7 @@ class SwarmScheduler:
         self._plan.postponed += [self._hosts[node.id] for node in postponed]
         self._plan.lines += [self._order(scheduled, postponed), *effects]
         self._plan.lines += checks.workload_advice(workloads, scheduled, allow_outage=allow_outage)
-        self._plan.lines += map(warning, self._engine_warnings(scheduled))
+        self._plan.lines += map(say.warning, self._engine_warnings(scheduled))
 
     def _inventory_position(self, node: Node) -> int:
         host = self._hosts.get(node.id)
@@ -118,7 +119,7 @@ class SwarmScheduler:
         return ""
 
     def _skip_swarm(self, problem: str) -> None:
-        self._plan.left_out.append(f"swarm {self._swarm.cluster_id} is skipped: {problem}")
+        self._plan.left_out.append(say.text(t"swarm {self._swarm.cluster_id} is skipped: {problem}"))
 
     def _select_due_nodes(self) -> DueNodes:
         """Select the nodes that need maintenance.
@@ -137,7 +138,7 @@ class SwarmScheduler:
                 )
                 continue
             if node not in self._in_maintenance and not describe_work(self._options_of(node)):
-                self._plan.lines.append(warning(f"{host} is skipped: its variables request no work"))
+                self._plan.lines.append(say.warning(f"{host} is skipped: its variables request no work"))
                 continue
             state = self._members[node.id].state or "failed"
             is_silent = state in SILENT_STATES

@@ -8,11 +8,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.activity import Activity
 from ....module_utils.results.data_move import DataMoveResult, HandoverResult
 from ....module_utils.workloads.move_record import CANCEL_MOVE, DISCARD_WRITES, Move, MovePhase, Stray
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import detail, to_do, warning
+from ...framework.planning.lines import detail, to_do
 from ...framework.planning.plan import Play
 from ...swarm.moving.steps import MoveStep, constraint_change
 
@@ -163,14 +163,14 @@ class MoveCourse:
                 if job.activity is not Activity.FINISHED:
                     continue
                 yield (
-                    warning(
+                    say.warning(
                         f"the finished job {job.name} was scaled to 0. A deployment will run it again, "
                         "unless its stack file has replicas: 0"
                     )
                 )
         elif self.is_settled:
             yield f"The move of {step.title} was taken back. The current data is on {step.source.name}"
-        yield from (warning(text) for text in self._warnings())
+        yield from (say.warning(text) for text in self._warnings())
 
     def reminders(self) -> t.Iterator[str]:
         """What the operator must do after a completed move."""
@@ -263,7 +263,7 @@ class MoveCourse:
             return f"This run has not stopped {names}."
         if self.is_abandoned:
             selected = ",".join(f"service/{service.name}" for service in self._move.services if service.is_restarted)
-            restore = f"ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': selected})}"
+            restore = f"ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': selected})}"
             if self.step.lost:
                 return f"{names} stays stopped, because {source} has lost {', '.join(self.step.lost)}. Restore it: {restore}"
             return (

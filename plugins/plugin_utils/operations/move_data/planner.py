@@ -8,11 +8,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.moment import moment_text
 from ....module_utils.results.data_move import DataMoveResult
 from ....module_utils.workloads.move_record import MOVE_ID
-from ...framework.planning.lines import detail, to_do, warning
+from ...framework.planning.lines import detail, to_do
 from ...framework.planning.options.move_data import MoveDataOptions
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import Planner, Subject
@@ -159,12 +160,12 @@ def plan(play: Play) -> MovePlan:
         result = "No move is unfinished" if cancels else "No data needs to move"
         planned.lines.append(detail(result))
         planned.verdict = [f"{result}, so nothing was changed."]
-    planned.lines += [warning(text) for text in warnings]
+    planned.lines += [say.warning(text) for text in warnings]
     if names := ", ".join(scope.left_out()):
         planned.reminders = [
-            warning(f"the interrupted run was also to move {names}. This run leaves that data where it is")
+            say.warning(f"the interrupted run was also to move {names}. This run leaves that data where it is")
         ]
-    planned.reminders += [warning(text) for text in scope.job_warnings()]
+    planned.reminders += [say.warning(text) for text in scope.job_warnings()]
     planned.lines += planned.reminders
     return planned
 

@@ -12,10 +12,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
 from ....module_utils.results.move import MoveResult
-from ....module_utils.yaml_text import as_options
 from ...framework.planning import host_names, swarms
 from ...framework.planning.host_info import HostInfo, HostInfos
 from ...framework.planning.lines import detail
@@ -178,8 +178,8 @@ def _unchecked(play: Play) -> list[str]:
         if host in play.hosts and info.is_silent and info.aliases.isdisjoint(reachable)
     }
     lost = ",".join([*play.options_for(MoveManagerOptions).lost_managers, *silent])
-    remedy = (
-        f"Bring it back, and run again. If it is gone for good, add {as_options({'move_manager_lost_managers': lost})}"
+    remedy = say.text(
+        t"Bring it back, and run again. If it is gone for good, add {say.options({'move_manager_lost_managers': lost})}"
     )
     return [f"Could not check the address of {host}: {info.why}. {remedy}" for host, info in silent.items()]
 

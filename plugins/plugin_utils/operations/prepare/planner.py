@@ -9,10 +9,11 @@ import collections
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import abridged
 from ....module_utils.parsing.destinations import NODE_KEYS
 from ....module_utils.results.requirements import RequirementsResult, RouteResult
-from ...framework.planning.lines import detail, prefixed, to_do, warning
+from ...framework.planning.lines import detail, to_do
 from ...framework.planning.options.swarm import SwarmOptions
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
@@ -127,13 +128,13 @@ def report(play: Play) -> Plan:
         elif not outcome.cause and not route.cause:
             where = f" (libraries in {result.environment})" if result.environment else ""
             decided.lines.append(detail(f"{host}: all requirements are met{where}"))
-        decided.lines += [prefixed(f"{host}: ", warning(limitation)) for limitation in result.limitations]
+        decided.lines += [say.prefixed(f"{host}: ", say.warning(limitation)) for limitation in result.limitations]
         if route.value:
             place = "the data repository" if route.value.exists else "the storage, which has no data repository yet"
             decided.lines.append(detail(f"{host}: restic reaches {place}"))
             routes.setdefault(place, []).append(host)
         if outcome.cause or route.cause:
-            decided.failures.append(f"{host}: {_cause(outcome) or route.cause}.")
+            decided.failures.append(say.text(t"{host}: {_cause(outcome) or route.cause}."))
     ready = len(outcomes) - len(decided.failures)
     verdict = f"{ready} of {len(outcomes)} hosts {'would be' if play.check else 'are'} ready."
     if not decided.failures and not any(outcome.changed for outcome in outcomes.values()):
@@ -172,7 +173,7 @@ def _changes(result: RequirementsResult, check: bool) -> str:
 
 def _cause(outcome: Outcome[RequirementsResult]) -> str:
     crash = outcome.read_as(CrashOutput)
-    output = f"{outcome.message} {crash.module_stdout} {crash.module_stderr}"
+    output = say.text(t"{outcome.message} {crash.module_stdout} {crash.module_stderr}")
     if any(sign in output for sign in _OLD_PYTHON):
         return (
             "Python is too old. Install a newer one (Enterprise Linux 8: dnf install python3.11) and set "

@@ -9,18 +9,18 @@ import dataclasses
 import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.storage import AnonymousVolume
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged, counted
 from ....module_utils.results.rebalance import RebalanceResult
 from ...framework.planning.blank_managers import report_blank_managers
-from ...framework.planning.lines import detail, warning
+from ...framework.planning.lines import detail
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
 from ...framework.planning.report_lines import report_swarms
 from ...framework.planning.swarms import Swarm, swarms_of
-from ...framework.settings.module_options import with_variable_names
 from ...swarm.applications.phases import add_application_check
 from ...swarm.moving.request import MoveRequest
 from ...swarm.nodes.wording import counted_were
@@ -154,7 +154,7 @@ def _crowding_warning(play: Play, swarm: Swarm, result: RebalanceResult) -> str:
         options += ["-e", "rebalance_method=force_update"]
     if not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(swarm.infos):  # others may lack the names
         options += ["--limit", ",".join(swarm.infos)]
-    return warning(
+    return say.warning(
         f"swarm {swarm.cluster_id}: {abridged(nodes)}. Changing that restarts {abridged(names)}, and a service with one task can be "
         f"down until its new task runs. {caution}"
         f"To accept that short outage: ansible-playbook quorate.swarm.rebalance {shlex.join(options)}"
@@ -166,7 +166,7 @@ def with_progress(outcome: Outcome[RebalanceResult]) -> Outcome[RebalanceResult]
     progress = _describe_services(outcome.read_as(RebalanceResult)) if outcome.cause else ""
     if not progress:
         return outcome
-    return Outcome(RebalanceResult, {"failed": True, "msg": f"{outcome.cause}. Before that: {progress}"})
+    return Outcome(RebalanceResult, {"failed": True, "msg": say.text(t"{outcome.cause}. Before that: {progress}")})
 
 
 def summarize(result: RebalanceResult) -> str:
@@ -184,7 +184,7 @@ def _describe_services(result: RebalanceResult) -> str:
             counts = (f"{host} {count} to {after.get(host, 0)}" for host, count in service.before.items())
             parts.append(f"{status} ({', '.join(counts)})")
         elif service.outcome == "local_data":
-            parts.append(f"{service.name} left uneven ({with_variable_names(service.reason, 'rebalance')})")
+            parts.append(f"{service.name} left uneven ({service.reason})")
         elif service.outcome != "failed":
             untouched.append(status)
     if untouched:

@@ -8,16 +8,16 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.quorum import majority
 from ....module_utils.engine.services.host_storage import HostStorage
 from ....module_utils.errors import Refused
 from ....module_utils.results.info import CONFIGURATION, RaftInfo
 from ....module_utils.results.recover import CompletedRecovery, RecoverResult
 from ....module_utils.state.network_settings import NetworkSettings
-from ....module_utils.yaml_text import as_options
 from ...framework.planning import host_names
 from ...framework.planning.host_info import HostInfos
-from ...framework.planning.lines import condensed, detail, warning
+from ...framework.planning.lines import condensed, detail
 from ...framework.planning.own_groups import groups_remedy
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import Planner, Subject
@@ -245,7 +245,7 @@ def plan(play: Play) -> RecoveryPlan:
             )
         recovery.lines += preview.impact or ()
     newer_logs = list(_newer_logs(infos))
-    recovery.lines += map(warning, newer_logs)
+    recovery.lines += map(say.warning, newer_logs)
     recovery.intent = " ".join([_intent(recovery, joins=options.join), *newer_logs])
     if not options.force:
         recovery.failures.append(
@@ -269,8 +269,10 @@ def _only_cluster(play: Play, infos: HostInfos) -> str:
     if not clusters:
         raise _without_survivor("no host has usable swarm state", infos)
     if len(clusters) > 1:
-        remedies = [f"To recover swarm {cluster_id}, {_groups_of(play, cluster_id)}" for cluster_id in clusters]
-        raise _refused(". ".join([f"the hosts belong to the swarms {', '.join(clusters)}", *remedies]))
+        remedies = [
+            say.text(t"To recover swarm {cluster_id}, {_groups_of(play, cluster_id)}") for cluster_id in clusters
+        ]
+        raise _refused(say.join(". ", [f"the hosts belong to the swarms {', '.join(clusters)}", *remedies]))
     return clusters[0]
 
 
@@ -347,7 +349,7 @@ def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> fencin
         starts = play.required("wake", WakePlan)
         unchanged = _NOT_FORCED if starts.start or starts.unlock else "Nothing was changed"
         needed = {} if play.options_for(RecoverQuorumOptions).force else {"recover_quorum_force": "true"}
-        cause = f"another manager may be alive. {unchanged}.\n{fence.refusal(play, _LOST, **needed)}"
+        cause = say.text(t"another manager may be alive. {unchanged}.\n{fence.refusal(play, _LOST, **needed)}")
         raise Refused("recover the quorum", cause)
     _require_startable(infos, fence.running)
     recovery.stop = fence.running
@@ -369,10 +371,12 @@ def _require_minority(play: Play, recovery: RecoveryPlan, infos: HostInfos) -> N
             voters.append(host)
     if len(voters) >= majority(len(recovery.fenced)):
         raise _refused(
-            f"enough managers for a quorum are running ({', '.join(sorted([recovery.survivor, *voters]))}), so a forced "
-            "cluster could become a second swarm. Repair the network between them (TCP port 2377). To find the blocked "
-            f"links: {CHECK_HEALTH.command}. If that is impossible, power off {', '.join(voters)}, and add "
-            f"{as_options({_LOST: ','.join([*recovery.lost, *voters])})}"
+            say.text(
+                t"enough managers for a quorum are running ({', '.join(sorted([recovery.survivor, *voters]))}), so a forced "
+                t"cluster could become a second swarm. Repair the network between them (TCP port 2377). To find the blocked "
+                t"links: {CHECK_HEALTH.command}. If that is impossible, power off {', '.join(voters)}, and add "
+                t"{say.options({_LOST: ','.join([*recovery.lost, *voters])})}"
+            )
         )
 
 
@@ -423,9 +427,9 @@ def stopped(play: Play) -> Plan:
     """Verify that the engines of the other survivors have stopped, before a new cluster is forced."""
     hosts = play.required("plan", RecoveryPlan).stop
     causes = fencing.stop_failures(hosts, play.outcomes("stopped", object))
-    failed = [f"{host} did not stop: {cause}" for host, cause in causes.items()]
+    failed = [say.text(t"{host} did not stop: {cause}") for host, cause in causes.items()]
     if failed:
-        raise _refused("; ".join(failed))
+        raise _refused(say.join("; ", failed))
     return Plan(lines=[detail(f"stopped: {', '.join(hosts)}")])
 
 

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.address import host_of
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
 from ....module_utils.workloads.node_map import Match
 from ....module_utils.workloads.other_runs import run_in_progress
-from ....module_utils.yaml_text import as_options
 from ...framework.planning import other_swarm, swarms
 from ...framework.planning.host_info import HostInfo, HostInfos
 from ...framework.planning.lines import detail
@@ -144,7 +144,9 @@ def report(play: Play) -> Plan:
         outcome = "It is a manager again, as before."
     else:
         outcome = "It is out of the quorum. Fix the cause, and run again to resume."
-    return Plan(failures=[f"Could not rejoin {target}: {cause or 'the other managers cannot reach it'}. {outcome}"])
+    return Plan(
+        failures=[say.text(t"Could not rejoin {target}: {cause or 'the other managers cannot reach it'}. {outcome}")]
+    )
 
 
 def _require_host(infos: HostInfos, target: str) -> HostInfo:
@@ -152,11 +154,11 @@ def _require_host(infos: HostInfos, target: str) -> HostInfo:
         raise _refused(target, "it is not a host of this play", "Set rejoin_manager_host to a manager in the inventory")
     info = infos[target]
     if info.is_silent:
-        remedy = (
-            "Bring the host back. If it is gone for good, remove its node: "
-            f"ansible-playbook quorate.swarm.remove_node {as_options({'remove_node_node': target})}"
+        remedy = say.text(
+            t"Bring the host back. If it is gone for good, remove its node: "
+            t"ansible-playbook quorate.swarm.remove_node {say.options({'remove_node_node': target})}"
         )
-        raise _refused(target, f"{info.why}, and only the host itself can leave and join", remedy)
+        raise _refused(target, say.text(t"{info.why}, and only the host itself can leave and join"), remedy)
     return info
 
 

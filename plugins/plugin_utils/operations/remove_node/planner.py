@@ -8,16 +8,16 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.engine.quorum import names_of
 from ....module_utils.errors import Refused
 from ....module_utils.workloads.finished_jobs import reruns_after_removal
 from ....module_utils.workloads.impact import Event, impact_of
 from ....module_utils.workloads.other_runs import require_no_restore_on
-from ....module_utils.yaml_text import as_options
 from ...framework.planning import swarms
 from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.planning.lines import detail, warning
+from ...framework.planning.lines import detail
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import Planner, Subject
 from ...framework.planning.report_lines import quorum_line, quorum_summary
@@ -237,7 +237,7 @@ def report(play: Play) -> Plan:
     before = [(node.id, node.role, node.availability) for node in planned.nodes]
     is_restored = any((node.id, node.role, node.availability) in before for node in end.nodes)
     outcome = "It has its previous role and availability" if is_restored else "Fix the cause, and run again to resume"
-    return Plan(failures=[f"Could not remove {planned.name}: {cause}. {outcome}."])
+    return Plan(failures=[say.text(t"Could not remove {planned.name}: {cause}. {outcome}.")])
 
 
 @PLANNER.phase(required=["__remove_node_plan", "__remove_node_taken", "__remove_node_given", "__remove_node_deleted"])
@@ -275,7 +275,7 @@ def _require_gone(play: Play, wanted: str) -> None:
     unnamed = [node for node in nodes if node.id not in hosts and node.hostname not in inventory]
     if wanted not in play.infos and wanted in inventory and unnamed:
         cause = f"that host is not in this run, and may be any of these nodes: {names_of(unnamed)}"
-        raise Refused(attempted, cause, f"Include it in the run, or {_name_by_id(unnamed)}")
+        raise Refused(attempted, cause, t"Include it in the run, or {_name_by_id(unnamed)}")
     if wanted not in play.infos or wanted not in play.for_host(wanted).members("swarm_managers_group"):
         return
     info = play.infos[wanted]
@@ -283,11 +283,13 @@ def _require_gone(play: Play, wanted: str) -> None:
     candidates = [node for node in lost if info.is_silent or node.hostname == info.hostname]
     if candidates:
         cause = f"it matches no node, but may be a lost manager that is still in the quorum: {names_of(candidates)}"
-        raise Refused(attempted, cause, f"Nothing was changed. If you mean that, {_name_by_id(candidates)}")
+        raise Refused(attempted, cause, t"Nothing was changed. If you mean that, {_name_by_id(candidates)}")
 
 
 def _name_by_id(candidates: t.Sequence[Node]) -> str:
-    return f"name the node by its ID: {as_options({'remove_node_node': candidates[0].id if len(candidates) == 1 else 'NODE_ID'})}"
+    return say.text(
+        t"name the node by its ID: {say.options({'remove_node_node': candidates[0].id if len(candidates) == 1 else 'NODE_ID'})}"
+    )
 
 
 def _possibly_meant(infos: HostInfos) -> t.Iterator[str]:
@@ -296,9 +298,9 @@ def _possibly_meant(infos: HostInfos) -> t.Iterator[str]:
     for swarm in swarms.swarms_of(infos):
         silent = [node for node in swarm.view.nodes if node.id not in answering]
         if names := ", ".join(node.name for node in silent if node.manager or node.state != "ready"):
-            yield warning(f"Nothing was removed. If you meant one of these nodes, give its ID: {names}")
+            yield say.warning(f"Nothing was removed. If you meant one of these nodes, give its ID: {names}")
         if not swarm.host:
-            yield warning(f"The nodes of swarm {swarm.cluster_id} are unknown: {swarm.problem}")
+            yield say.warning(f"The nodes of swarm {swarm.cluster_id} are unknown: {swarm.problem}")
 
 
 def _swarm_of(infos: HostInfos, host: str) -> swarms.Swarm:

@@ -8,11 +8,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import Json
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged, counted
 from ....module_utils.parsing.lists import parse_list
-from ...framework.planning.lines import detail, warning
+from ...framework.planning.lines import detail
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
 from ...framework.settings.swarm_settings import POINT_SOURCE
@@ -48,7 +49,7 @@ def plan(play: Play) -> Plan:
     ids = begin(play).ids
     preview = play.required("preview", RemovedPoints)
     repository = _repository(play)
-    warnings = [warning(problem) for problem in (*repository.problems, repository.damage) if problem]
+    warnings = [say.warning(problem) for problem in (*repository.problems, repository.damage) if problem]
     if not ids:
         lines = [*point_lines(repository.name, repository.points), *warnings]
         if preview.undo:
@@ -61,12 +62,12 @@ def plan(play: Play) -> Plan:
     lines = [f"Will remove recovery point {point} of swarm {point.cluster_id}" for point in doomed]
     lines += [f"Will remove the data of {point_id}, which has no manifest" for point_id in _without_manifest(preview)]
     undos = [point_id for point_id in preview.removed if point_id in preview.undo]
-    lines += [warning(f"will remove the data from before the restore in place {point_id}") for point_id in undos]
+    lines += [say.warning(f"will remove the data from before the restore in place {point_id}") for point_id in undos]
     lines += [*_absent(ids, preview), *warnings]
-    lines += [warning(sentence) for sentence in preview.last_copies]
+    lines += [say.warning(sentence) for sentence in preview.last_copies]
     restorable = {point.cluster_id for point in _remaining(repository, preview) if point.state == "complete"}
     for cluster_id in sorted({point.cluster_id for point in doomed if point.is_complete} - restorable):
-        lines.append(warning(f"swarm {cluster_id} will have no complete recovery point"))
+        lines.append(say.warning(f"swarm {cluster_id} will have no complete recovery point"))
     if undos and not doomed:
         return Plan(
             lines=lines, intent=f"That data will be deleted from {repository.name}, so no undo can get it back."

@@ -13,6 +13,7 @@ import dataclasses
 import os
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.archive.manifest import ENCRYPTED, cluster_of_name, time_of_name
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
@@ -130,7 +131,7 @@ def _require_rotatable_key(play: Play, swarm: Swarm) -> None:
     require_escrow(play, _ATTEMPTED)
     for host, outcome in play.outcomes("tried", object).items():
         if host in swarm.infos and outcome.cause:
-            raise Refused(_ATTEMPTED, f"{host}: {outcome.cause}", "Nothing was changed")
+            raise Refused(_ATTEMPTED, t"{host}: {outcome.cause}", "Nothing was changed")
 
 
 def _new_keys(swarm: Swarm) -> str:
@@ -179,9 +180,9 @@ def prove(play: Play) -> Plan:
         if problem and host in play.outcomes("made", CaResult):
             result.failures.append(f"{host}: {problem}. Fix this, then run again.")
     for swarm in swarms:
-        problems = "; ".join(_verification_problems(play.outcomes("made", CaResult), swarm))
+        problems = say.join("; ", _verification_problems(play.outcomes("made", CaResult), swarm))
         if problems:
-            result.failures.append(f"swarm {swarm.cluster_id}: {problems}. Fix this, then run again.")
+            result.failures.append(say.text(t"swarm {swarm.cluster_id}: {problems}. Fix this, then run again."))
         elif _was_renewed(play.outcomes("made", CaResult), swarm):
             root_ca = _root_ca(swarm)
             result.lines.append(

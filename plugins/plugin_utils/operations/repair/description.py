@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.results.backup_info import BackupInfo
-from ...framework.planning.lines import detail, warning
+from ...framework.planning.lines import detail
 from ...framework.planning.plan import Play
 from ...swarm.nodes.manager_addresses import kind_of
 from ...swarm.repair.advice import Archive, move_command, newest_of, restore_command
@@ -31,11 +32,11 @@ def remaining_option(host: str, archive: Archive | None) -> str:
     """The remedy if nothing can be repaired."""
     if archive:
         return f"Nothing was changed. Restore the backup of {archive.manifest.created}: {archive.command(host)}"
-    return (
-        "Nothing was changed, and the managers have no archive. If you have a copy elsewhere, run: "
-        f"{restore_command(host, 'FILE')}. Otherwise you must deploy the stacks again; their volumes stay. "
-        "Keep a copy of the state directory, run 'docker swarm leave --force' on every node, and create a new swarm: "
-        "ansible-playbook quorate.swarm.bootstrap"
+    return say.text(
+        t"Nothing was changed, and the managers have no archive. If you have a copy elsewhere, run: "
+        t"{restore_command(host, 'FILE')}. Otherwise you must deploy the stacks again; their volumes stay. "
+        t"Keep a copy of the state directory, run 'docker swarm leave --force' on every node, and create a new swarm: "
+        t"ansible-playbook quorate.swarm.bootstrap"
     )
 
 
@@ -43,7 +44,7 @@ def damage_lines(diagnoses: Diagnoses) -> t.Iterator[str]:
     for host, found in diagnoses.items():
         yield from (f"{host}: {damage.message}" for damage in found.damage)
         if found.start_hazard:
-            yield warning(f"do not start or restart Docker on {host}: {found.start_hazard}")
+            yield say.warning(f"do not start or restart Docker on {host}: {found.start_hazard}")
 
 
 def action_lines(choice: RepairChoice, diagnoses: Diagnoses) -> t.Iterator[str]:
@@ -62,7 +63,7 @@ def action_lines(choice: RepairChoice, diagnoses: Diagnoses) -> t.Iterator[str]:
         yield detail("No raft log will be edited")
     if not choice.alone and not choice.through:
         yield (
-            warning(
+            say.warning(
                 "when the quorum returns, Swarm may start an unpinned service on another node, with an empty volume. "
                 "The run will hold such tasks on their nodes where it can, and name those that have moved"
             )
@@ -81,10 +82,10 @@ def address_warnings(play: Play, choice: RepairChoice, diagnoses: Diagnoses) -> 
         address = next((manager.address for manager in found.managers if manager.id == found.node_id), "")
         if info.facts.addresses is not None and kind_of(info, address, play.address_of(host)) == "none":
             warnings.append(
-                warning(
-                    f"{host} keeps the raft address {address}, which the host does not have, so other nodes cannot "
-                    "reach it there. Give the host that address back. If it is gone for good, move the manager after "
-                    f"the repair: {move_command(host)}"
+                say.warning(
+                    t"{host} keeps the raft address {address}, which the host does not have, so other nodes cannot "
+                    t"reach it there. Give the host that address back. If it is gone for good, move the manager after "
+                    t"the repair: {move_command(host)}"
                 )
             )
     return warnings
@@ -102,7 +103,7 @@ def loss_lines(choice: RepairChoice, diagnoses: Diagnoses, archive: Archive | No
     yield from found.loss.summary if found.loss else [] if choice.force else ["No change is lost"]
     if archive and found.log_end and archive.manifest.raft.commit_index > found.log_end.index:
         yield (
-            warning(
+            say.warning(
                 f"the backup of {archive.manifest.created} has more: it reaches entry "
                 f"{archive.manifest.raft.commit_index}. To use it instead, run: {archive.command(choice.alone)}"
             )

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
 from ....module_utils.moment import moment_text
 from ....module_utils.results.repair import RepairResult, WorkerIdentities
-from ....module_utils.yaml_text import as_options
 from ...framework.planning import host_names
 from ...framework.planning.lines import detail
 from ...framework.planning.plan import Plan, Play
@@ -83,7 +83,7 @@ def _remaining_option(play: Play, cluster_id: str, diagnoses: Diagnoses) -> str:
     if unheard := [host for host in silent if host not in _lost_hosts(play)]:
         return (
             f"{UNCHANGED}. These managers did not answer, and may have the state: {', '.join(unheard)}. Bring them back, "
-            f"and include them in the run. If they are gone for good, add {as_options({'repair_lost_managers': list(silent)})}"
+            f"and include them in the run. If they are gone for good, add {say.options({'repair_lost_managers': list(silent)})}"
         )
     answering = sorted(
         (host for host, info in managers.items() if not info.is_silent), key=lambda host: host not in diagnoses
@@ -224,7 +224,7 @@ def _add_fencing(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
     )
     if fence.reasons:
         cause = f"a manager that does not answer may have a more complete raft store. {UNCHANGED}"
-        raise Refused(ATTEMPTED, f"{cause}. {fence.refusal(play, 'repair_lost_managers')}")
+        raise Refused(ATTEMPTED, t"{cause}. {fence.refusal(play, 'repair_lost_managers')}")
     seconds = fencing.restart_after(play.shared.swarm_dead_man_timeout)
     result.stop = {host: 0 if diagnoses[host].damage else seconds for host in others}
     result.fenced = [node.id for node in known]
@@ -310,7 +310,7 @@ def repaired(play: Play) -> Plan:
 
 def _missing_majority(play: Play) -> str:
     silent = _silent_managers(play)
-    lost = f" {as_options({'recover_quorum_lost_managers': list(silent)})}" if silent else ""
+    lost = f" {say.options({'recover_quorum_lost_managers': list(silent)})}" if silent else ""
     return (
         "Too few managers answer in this run to form a quorum. Bring the others back. If they are gone for good, "
         f"make sure that they stay off, and print the plan of a recovery: {RECOVER_QUORUM}{lost}"

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.results.repair import RepairResult
 from ...framework.planning.host_info import HostInfos
@@ -18,9 +19,9 @@ from ...swarm.repair.diagnosing import diagnoses_in
 
 def all_diagnoses(outcomes: t.Mapping[str, Outcome[RepairResult]]) -> Diagnoses:
     """The diagnoses of the hosts of all swarms. Raises Refused if one has failed, or its answer was lost."""
-    failed = [f"{host}: {outcome.cause}" for host, outcome in outcomes.items() if outcome.cause]
+    failed = [say.text(t"{host}: {outcome.cause}") for host, outcome in outcomes.items() if outcome.cause]
     if failed:
-        raise Refused("diagnose every host", ". ".join(failed), UNCHANGED)
+        raise Refused("diagnose every host", say.join(". ", failed), UNCHANGED)
     return diagnoses_in(outcomes)
 
 

@@ -9,17 +9,16 @@ import dataclasses
 import itertools
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.listing import counted
 from ....module_utils.parsing.object_names import ObjectName, names_of, parse_object_names
 from ....module_utils.results.backup_info import BackupInfo
 from ....module_utils.results.bring_back import BringBackResult, ObjectOutcome
-from ....module_utils.yaml_text import as_options
 from ...framework.planning.lines import detail, to_do
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import Planner, Subject
-from ...framework.settings.module_options import with_variable_names
 from ...stores.points.choice.succession import Succession
 from ...stores.points.point.manifest import Point
 from ...stores.points.restore.lost_swarm import DataPlan, DataRestored, chosen_point
@@ -71,7 +70,7 @@ def _environments(decided: RecreationPlan, outcome: Outcome[BackupInfo]) -> dict
     archive = outcome.value.archives[0] if outcome.value else None
     if archive is None or archive.specs is None:
         cause = (archive.problem if archive else outcome.cause) or f"it could not be read on {decided.host}, see above"
-        raise Refused("read the services of the archive", with_variable_names(cause, "replay"), "Nothing was changed")
+        raise Refused("read the services of the archive", cause, "Nothing was changed")
     return archive.specs.data_environments
 
 
@@ -110,11 +109,13 @@ def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
 
 def _to_leave_out(play: Play, services: t.Iterable[str]) -> str:
     names = [*play.options_for(ReplayOptions).except_, *(f"service/{name}" for name in services)]
-    return f"To leave it out, add {as_options({'replay_except': ','.join(names)})}"
+    return say.text(t"To leave it out, add {say.options({'replay_except': ','.join(names)})}")
 
 
 def _stuck_remedy(play: Play, entries: t.Iterable[ObjectOutcome]) -> str:
-    return f"Provide what the service needs, and run again. {_to_leave_out(play, (entry.name for entry in entries))}"
+    return say.text(
+        t"Provide what the service needs, and run again. {_to_leave_out(play, (entry.name for entry in entries))}"
+    )
 
 
 def _replayed_services(point: Point, options: ReplayOptions) -> set[str]:
@@ -160,7 +161,7 @@ def _preview(play: Play) -> Preview:
     options = play.options_for(ReplayOptions)
     found = outcome.value
     if found is None:
-        return Preview(failures=[f"{outcome.cause}."])
+        return Preview(failures=[say.text(t"{outcome.cause}.")])
     details = [*_object_lines(found.objects), *recreation.omissions(found), *_setting_lines(found, "will get")]
     lines = [*recreation.source_lines(play, found), *details]
     intent = _intent(found, start=options.start)
@@ -173,7 +174,8 @@ def _preview(play: Play) -> Preview:
     held = [entry for entry in found.objects if options.start and entry.held]
     stuck = [entry for entry in held if entry.cannot_run and not entry.was_failing]
     failures = [
-        f"Could not start {name_of(entry)}: {entry.cannot_run}. {_stuck_remedy(play, stuck)}" for entry in stuck
+        say.text(t"Could not start {name_of(entry)}: {entry.cannot_run}. {_stuck_remedy(play, stuck)}")
+        for entry in stuck
     ]
     return Preview(lines=[*lines, detail(verdict)], failures=failures, verdict=[verdict])
 
@@ -255,7 +257,9 @@ def _object_report(play: Play, held_back: t.Container[str]) -> Plan:
         )
     if outcome.cause:
         stuck = [entry for entry in result.objects if entry.cannot_run]
-        summary.failures.append(f"{outcome.cause}. {_stuck_remedy(play, stuck) if stuck else recreation.RUN_AGAIN}")
+        summary.failures.append(
+            say.text(t"{outcome.cause}. {_stuck_remedy(play, stuck) if stuck else recreation.RUN_AGAIN}")
+        )
     return summary
 
 

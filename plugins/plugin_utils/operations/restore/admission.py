@@ -9,13 +9,13 @@ import dataclasses
 import enum
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
 from ....module_utils.parsing.lists import parse_list
 from ....module_utils.results.restore import RestoreResult, StoredNode
-from ....module_utils.yaml_text import as_options
 from ...framework.planning.host_info import HostInfo
-from ...framework.planning.lines import detail, warning
+from ...framework.planning.lines import detail
 from ...framework.planning.machines import machine_of
 from ...framework.planning.plan import Play
 from ...stores.points.point.manifest import PointNode
@@ -95,10 +95,10 @@ class Admission:
             hosts = [host for host, role in self._unidentified().items() if role == node.role]
             mapping = {**self._options.nodes, self._name(node): "none"}
             lines.append(
-                warning(
+                say.warning(
                     f"Will admit the {node.role} {_listed([node])}. No host of the inventory has its name or address, but it "
                     f"may be {abridged(hosts)}, which this run could not inspect. To remove it, add "
-                    f"{as_options({'restore_nodes': mapping})}"
+                    f"{say.options({'restore_nodes': mapping})}"
                 )
             )
         return [*lines, *self._removal_lines(nodes[Standing.REMOVED])]
@@ -126,15 +126,17 @@ class Admission:
         for node in nodes:
             data = f"Its data will stay on its disk, outside the swarm: {', '.join(node.data)}"
             lines.append(
-                warning(
+                say.warning(
                     f"Will remove the {node.role} {_listed([node])}, which the inventory lacks. "
                     f"{data if node.data else 'No service has local data there'}"
                 )
             )
         names = ",".join([*self._typed(), *map(self._name, nodes)])
         lines.append(
-            "A removed node loses its labels, and must join again. If it still runs containers, stop them. "
-            f"To keep {'these nodes' if len(nodes) > 1 else 'this node'}, add {as_options({'restore_keep_nodes': names})}"
+            say.text(
+                t"A removed node loses its labels, and must join again. If it still runs containers, stop them. "
+                t"To keep {'these nodes' if len(nodes) > 1 else 'this node'}, add {say.options({'restore_keep_nodes': names})}"
+            )
         )
         return lines
 

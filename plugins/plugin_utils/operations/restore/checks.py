@@ -8,12 +8,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.moment import age_text, moment
 from ....module_utils.results.manifest import Manifest
 from ....module_utils.results.restore import ArchivedSwarm, RestoreFailure, RestoreResult
 from ...framework.planning.host_info import HostInfos
-from ...framework.planning.lines import condensed, detail, warning
+from ...framework.planning.lines import condensed, detail
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Play
 from ...framework.planning.swarms import LEADERLESS
@@ -123,7 +124,7 @@ class RestoreChecks:
 
     def _not_fenced(self, swarm: ArchivedSwarm, fence: fencing.Fence) -> Refused:
         cause = "another manager may be alive, which would cause a split brain and lose writes. Nothing was changed"
-        return Refused(f"restore swarm {swarm.cluster_id}", f"{cause}.\n{fence.refusal(self.play, _LOST)}")
+        return Refused(f"restore swarm {swarm.cluster_id}", t"{cause}.\n{fence.refusal(self.play, _LOST)}")
 
 
 def _trust_warnings(play: Play, manifest: Manifest | None, restored: RestoreResult) -> list[str]:
@@ -143,7 +144,7 @@ def _trust_warnings(play: Play, manifest: Manifest | None, restored: RestoreResu
     else:
         return []
     remedy = _renewal(play, manifest)
-    return [warning(f"the archive brings back {revoked}. Whoever has {means} can join, so {remedy}")]
+    return [say.warning(f"the archive brings back {revoked}. Whoever has {means} can join, so {remedy}")]
 
 
 def _worker_restarts(checked: RestoreResult, workers: HostInfos) -> list[str]:

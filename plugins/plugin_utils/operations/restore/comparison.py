@@ -7,18 +7,17 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.results.archive_fetch import FetchedArchive
 from ....module_utils.results.history import HistoryResult
 from ....module_utils.results.manifest import Manifest
 from ....module_utils.state.origin_record import StateOrigin
-from ....module_utils.yaml_text import as_options
 from ...framework.planning import other_swarm
 from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.planning.lines import detail, warning, with_brief
+from ...framework.planning.lines import detail, with_brief
 from ...framework.planning.plan import Play
 from ...framework.planning.swarms import LEADERLESS
-from ...framework.settings.module_options import with_variable_names
 from ...stores.points.restore.lost_swarm import chosen_point
 from ...stores.points.results import ChosenPoint
 from ...swarm.nodes.manager_addresses import kind_of, recorded_address
@@ -40,7 +39,7 @@ def compare_with_hosts(play: Play, restoration: Restoration) -> ArchiveCompariso
     archive = restoration.archive
     manifest = restoration.archive.manifest
     if archive.error == "wrong_key" or (play.required("begin", RestoreRequest).read_specs and not archive.good):
-        return ArchiveComparison(failures=[with_variable_names(archive.problem or "", "restore")])
+        return ArchiveComparison(failures=[archive.problem or ""])
     if manifest is None:
         return ArchiveComparison()
     cluster = manifest.cluster.id
@@ -106,15 +105,15 @@ def _check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> l
         cluster_id = swarm.newest.cluster_id
         if _is_running(cluster_id, infos):
             continue
-        choice = f"{as_options({'swarm_archive_cluster_id': cluster_id})} (newest point {swarm.newest})"
-        lines.append(warning(f"The repository also has an earlier swarm. If you mean that one, add {choice}"))
+        choice = f"{say.options({'swarm_archive_cluster_id': cluster_id})} (newest point {swarm.newest})"
+        lines.append(say.warning(f"The repository also has an earlier swarm. If you mean that one, add {choice}"))
         if any(node.host == host or node.hostname == info.hostname for node in swarm.nodes):
             former.append(choice)
     if former:
         raise Refused(
             "choose the swarm to restore",
             f"{other_swarm.describe(host, info)}, and the repository also has an earlier swarm with a host of that name",
-            f"To keep the running swarm, add {as_options({'swarm_archive_cluster_id': info.cluster_id})} (newest point "
+            f"To keep the running swarm, add {say.options({'swarm_archive_cluster_id': info.cluster_id})} (newest point "
             f"{chosen.points[0]}). To restore the earlier swarm, {host} must leave its own. "
             f"{other_swarm.way_out(host, info)}. Then run this again with {' or '.join(former)}",
         )
@@ -127,7 +126,7 @@ def _ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> l
     The name of an archive does not show whether the host was in that swarm, so the host is not told to leave its own.
     """
     choices = [
-        f"{as_options({'swarm_archive_cluster_id': cluster_id})} (newest archive {name})"
+        f"{say.options({'swarm_archive_cluster_id': cluster_id})} (newest archive {name})"
         for cluster_id, name in fetched.earlier_swarms.items()
         if not _is_running(cluster_id, infos)
     ]
@@ -135,7 +134,7 @@ def _ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> l
         return []
     return [
         f"{other_swarm.describe(host, infos[host])}, and there are also archives of an earlier swarm. "
-        f"To keep the running swarm, add {as_options({'swarm_archive_cluster_id': fetched.cluster_id})} (newest archive "
+        f"To keep the running swarm, add {say.options({'swarm_archive_cluster_id': fetched.cluster_id})} (newest archive "
         f"{fetched.name}). To restore the earlier swarm, add {' or '.join(choices)}."
     ]
 
@@ -191,7 +190,7 @@ def _repetition_warnings(restoration: Restoration, manifest: Manifest, info: Hos
     """Warn if restore_replace_state would replace the result of this very restore."""
     origin = info.state_directory.origin
     if origin and origin == _requested_origin(restoration, manifest):
-        yield warning(
+        yield say.warning(
             f"{restoration.host} was already restored from this archive at {origin.restored}, and restore_replace_state "
             "DISCARDS all changes since. To only complete that restore, stop no manager, and run without this option"
         )
@@ -216,9 +215,11 @@ def _address_failures(host: str, info: HostInfo, inventory_address: str) -> list
     if info.facts.addresses is None or kind_of(info, address, inventory_address) != "none":
         return []
     return [
-        f"{host} runs this swarm with the raft address {address}, which does not lead to it. To keep its state, "
-        f"first run: ansible-playbook quorate.swarm.move_manager {as_options({'move_manager_hosts': host})}. "
-        "To replace its state, add -e restore_replace_state=true"
+        say.text(
+            t"{host} runs this swarm with the raft address {address}, which does not lead to it. To keep its state, "
+            t"first run: ansible-playbook quorate.swarm.move_manager {say.options({'move_manager_hosts': host})}. "
+            t"To replace its state, add -e restore_replace_state=true"
+        )
     ]
 
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import version_tuple
 from ....module_utils.results.manifest import Manifest
 from ...framework.planning.host_info import HostInfos
-from ...framework.planning.lines import warning
 from ...stores.points.point.manifest import Point
 from ...stores.points.results import ChosenPoint
 from ...swarm.nodes.engine_changes import EngineChange, engine_warnings, presumed_setup
@@ -63,4 +63,4 @@ def add_engines(
     successors = comparison.successors or {name: [manifest.node.id] for name in new_hosts}
     changes = list(_engine_changes(infos, successors, manifest, point))
     comparison.engine_warnings = engine_warnings(changes, point.engine_uses if point else None)
-    comparison.lines += [*_version_lines(changes), *map(warning, comparison.engine_warnings)]
+    comparison.lines += [*_version_lines(changes), *map(say.warning, comparison.engine_warnings)]

@@ -13,6 +13,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.data.store.restore_steps import SnapshotStep
 from ....module_utils.errors import Refused
 from ....module_utils.results.data_restore import ArrivalResult, DataRestoreResult, DataServicesResult, RestoredData
@@ -20,7 +21,6 @@ from ....module_utils.results.unpark import UnparkResult
 from ....module_utils.workloads.overrides.parking_label import PARKED
 from ....module_utils.workloads.overrides.registry import overrides_of
 from ....module_utils.workloads.overrides.restoring_label import restored_point
-from ...framework.planning.lines import warning
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.swarms import swarms_of
 from ...stores.points.choice.kept_choice import recorded_choice
@@ -160,7 +160,9 @@ class _Deployments:
                     self._live_restore([placed])
                     wanted.append(placed)
                 except Refused as error:
-                    planned.problems.append(f"A service was deployed before {placed.copy.data} had arrived. {error}")
+                    planned.problems.append(
+                        say.text(t"A service was deployed before {placed.copy.data} had arrived. {error}")
+                    )
         if not wanted:
             return planned
         live = self._live_restore(wanted)
@@ -171,7 +173,7 @@ class _Deployments:
             if placed.is_in_use and placed.step not in planned.steps.setdefault(placed.host, []):
                 planned.steps[placed.host].append(placed.step)
             planned.strays += [
-                warning(
+                say.warning(
                     f"{task} ran on {node} without its data. What it wrote stays in {placed.copy.data} on that node"
                 )
                 for task, node in self._strayed_tasks(placed)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.archive.choice import ELSE_ANY
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
@@ -17,10 +18,8 @@ from ....module_utils.results.backup_info import BackupInfo
 from ....module_utils.results.history import HistoryResult
 from ....module_utils.results.restore import CompletedRestore, RestoreResult
 from ....module_utils.results.steps import Step
-from ....module_utils.yaml_text import as_options
 from ...framework.planning import host_names
 from ...framework.planning.host_info import HostInfo
-from ...framework.planning.lines import warning
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import Planner, Subject
 from ...framework.planning.swarms import describe_states, swarms_of, with_their_swarms
@@ -289,7 +288,7 @@ def plan(play: Play) -> RestorePlan:
     if restore.rotate and not restore.failures:
         restore.lines.append(_rotation_line(applies_archive=comparison.verify))
     if restore.pinned and play.command:  # a choice of content confirms this plan
-        play.command += f" {as_options(restore.pinned)}"
+        play.command += f" {say.options(restore.pinned)}"
     restore.check_point = restore.tidy and bool(restoration.options.at)
     first = play.required("begin", RestoreRequest).first
     chosen = chosen_point(play)
@@ -305,7 +304,7 @@ def plan(play: Play) -> RestorePlan:
         if chosen and (comparison.verify or comparison.is_restored):
             origin = play.infos[restoration.host].state_directory.origin if comparison.is_restored else None
             restore.newer_archive = newer_archive_warning(searched.listings, chosen.point, origin, play.now)
-            restore.lines += [warning(restore.newer_archive)] if restore.newer_archive else []
+            restore.lines += [say.warning(restore.newer_archive)] if restore.newer_archive else []
     return restore
 
 

@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.results.backup_info import ArchivedSpecs
 from ....module_utils.results.manifest import Manifest
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import warning
 from ...framework.planning.own_groups import groups_remedy
 from ...framework.planning.plan import Play
 from ...stores.points.choice.succession import Succession
@@ -45,9 +44,9 @@ def first_manager(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, arc
     if not host:
         cause = f"no reachable host has the name of {succession.name_of(archived)}, the archived manager"
         example = ",".join(f"{node.hostname}=HOST" for node in nodes)
-        remedy = (
-            "To choose the first manager, add -e restore_host=HOST. "
-            f"If the hosts have new names, say which replaces each node: {as_options({'restore_nodes': example})}"
+        remedy = say.text(
+            t"To choose the first manager, add -e restore_host=HOST. "
+            t"If the hosts have new names, say which replaces each node: {say.options({'restore_nodes': example})}"
         )
         raise Refused("restore a swarm", cause, remedy)
     return host
@@ -74,7 +73,9 @@ def nodes_of(manifest: Manifest) -> list[PointNode]:
 def _identity_refusal(host: str, namesake: str, manifest: Manifest) -> Refused:
     hostname = manifest.node.hostname
     cause = f"{host} would get the labels and node ID of the archived manager {hostname}, and {namesake} its name"
-    remedy = f"Add {as_options({'restore_host': namesake})}. If {host} really replaces {hostname}, add {hostname}={host} to restore_nodes"
+    remedy = say.text(
+        t"Add {say.options({'restore_host': namesake})}. If {host} really replaces {hostname}, add {hostname}={host} to restore_nodes"
+    )
     return Refused("restore a swarm", cause, remedy)
 
 
@@ -102,10 +103,10 @@ def _stranger_warnings(play: Play, host: str, manifest: Manifest, point: Point |
     if not strangers:
         return []
     return [
-        warning(
-            f"the backup has no node for {', '.join(strangers)}. A host that joins gets the swarm's tasks and secrets. "
-            "If it replaces a node of another name, say so in restore_nodes. To leave out hosts of another swarm, "
-            f"{groups_remedy(play, own, strangers)}"
+        say.warning(
+            t"the backup has no node for {', '.join(strangers)}. A host that joins gets the swarm's tasks and secrets. "
+            t"If it replaces a node of another name, say so in restore_nodes. To leave out hosts of another swarm, "
+            t"{groups_remedy(play, own, strangers)}"
         )
     ]
 
@@ -117,7 +118,7 @@ def check_identity(play: Play, host: str, namesake: str, manifest: Manifest, spe
         is_affected = node.id == manifest.node.id or node.hostname == play.infos[host].hostname
         if is_affected and (node.labels or node.availability != "active"):
             raise refusal
-    return warning(f"{refusal.cause}. {refusal.remedy}")
+    return say.warning(t"{refusal.cause}. {refusal.remedy}")
 
 
 def add_replacements(comparison: ArchiveComparison, play: Play, restoration: Restoration, manifest: Manifest) -> None:

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import Json
 from ....module_utils.results.restore import CompletedRestore
 from ....module_utils.results.unpark import UnparkResult
 from ...framework.keys.rotation import ROTATE_KEY, SET_ESCROW
 from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.planning.lines import detail, to_do, warning
+from ...framework.planning.lines import detail, to_do
 from ...framework.planning.plan import Play
 from ...stores.points.restore.lost_swarm import DataPlan, DataRestored
 from ...stores.points.restore.restoring import report_older_data
@@ -51,7 +52,7 @@ def report_restore(play: Play, restoration: Restoration) -> RestoreReport:
         lines += restore.trust
     lines += _caveats(restoration, restore)
     if comparison and result:  # the check of the applications cannot see a proxy that runs, but routes nothing
-        lines += map(warning, comparison.engine_warnings)
+        lines += map(say.warning, comparison.engine_warnings)
     if comparison and restoration.options.join and not play.check:
         failures += unstarted(play, comparison.data)
     checked = play.outcome("applications", ApplicationsPlan).value
@@ -83,7 +84,7 @@ def report_restore(play: Play, restoration: Restoration) -> RestoreReport:
         restored = (play.outcome(name, DataRestored).value for name in ("data_outcome", "late_outcome"))
         report_older_data(summary, {name: text for part in restored if part for name, text in part.older.items()})
         data.report_kept(summary)
-        summary.closing_warnings += [warning(restore.newer_archive)] if restore.newer_archive else []
+        summary.closing_warnings += [say.warning(restore.newer_archive)] if restore.newer_archive else []
     return summary
 
 

@@ -9,6 +9,7 @@ import dataclasses
 import os
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.archive.choice import only_swarm
 from ....module_utils.archive.manifest import time_of_name
 from ....module_utils.encoding import Json
@@ -16,7 +17,6 @@ from ....module_utils.errors import Refused
 from ....module_utils.moment import age_text, is_past, moment
 from ....module_utils.results.archive_fetch import ArchiveListing, FetchedArchive
 from ....module_utils.state.origin_record import StateOrigin
-from ...framework.planning.lines import warning
 from ...framework.planning.plan import Play
 from ...stores.archives import archive_search
 from ...stores.archives.archive_search import ArchiveSource, PlaceListing
@@ -38,7 +38,9 @@ def choose_backup(play: Play, search: BackupSearch) -> RestoreSource:
     repositories = play.required("points", Overviews).repositories
     unread = archive_search.unread_places(listings)
     for repository in repositories:
-        unread += [f"{repository.name} could not be read: {problem.rstrip('.')}" for problem in repository.problems]
+        unread += [
+            say.text(t"{repository.name} could not be read: {problem.rstrip('.')}") for problem in repository.problems
+        ]
     archives = archive_search.newest_of_each_swarm(listings)
     points = _newest_points(repositories, play.now)
     if not points:
@@ -53,7 +55,7 @@ def choose_backup(play: Play, search: BackupSearch) -> RestoreSource:
     newest = {cluster_id: archive.name for cluster_id, archive in archives.items()}
     newest.update((cluster_id, f"recovery point {found.point.id}") for cluster_id, found in points.items())
     cluster_id = only_swarm(newest, search.wanted.cluster_ids, "backup")
-    source = RestoreSource(swarms=search.wanted.cluster_ids, was_searched=True, notes=list(map(warning, unread)))
+    source = RestoreSource(swarms=search.wanted.cluster_ids, was_searched=True, notes=list(map(say.warning, unread)))
     archive = archives.get(cluster_id)
     if cluster_id in points:
         _add_point(source, points[cluster_id])
@@ -75,7 +77,7 @@ def unread_beside_point(play: Play, listings: t.Sequence[PlaceListing]) -> list[
     """Warn of each place that may have a newer archive than a named point, except on the hosts that are lost."""
     silent = {host for host, info in play.infos.items() if info.is_silent}
     unread = archive_search.unread_places([listing for listing in listings if listing.source.host not in silent])
-    return [warning(f"a newer archive may exist, because {sentence}") for sentence in unread]
+    return [say.warning(t"a newer archive may exist, because {sentence}") for sentence in unread]
 
 
 def _of_managers(play: Play, search: BackupSearch) -> t.Iterator[PlaceListing]:
@@ -120,10 +122,10 @@ def newer_archive_warning(
     if archive is None or archive.created <= (own or point.created):
         return ""
     lead = age_text(moment(archive.created) - moment(own or point.created))
-    return (
-        f"the archive {archive} is {lead} newer than the recovery point, which lacks the services, secrets, configs and "
-        "networks that were added in between. To bring them back after the restore, and list those that have changed, "
-        f"run: ansible-playbook quorate.swarm.replay {archive.options()} -e replay_start=true"
+    return say.text(
+        t"the archive {archive} is {lead} newer than the recovery point, which lacks the services, secrets, configs and "
+        t"networks that were added in between. To bring them back after the restore, and list those that have changed, "
+        t"run: ansible-playbook quorate.swarm.replay {archive.options()} -e replay_start=true"
     )
 
 

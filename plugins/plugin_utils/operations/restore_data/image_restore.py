@@ -12,6 +12,7 @@ import itertools
 import re
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.placement import may_run
 from ....module_utils.engine.services.storage import local_data
 from ....module_utils.errors import Refused
@@ -20,8 +21,6 @@ from ....module_utils.workloads.data_location import TaskData
 from ....module_utils.workloads.overrides.placing_label import recorded_slots
 from ....module_utils.workloads.overrides.registry import original_spec, overrides_of
 from ....module_utils.workloads.overrides.restoring_label import excluded_nodes
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import warning
 from ...stores.points.choice.copy_choice import has_copies
 from ...stores.points.choice.kept_choice import IMAGE_ONLY, recorded_choice
 from ...stores.points.choice.succession import Succession
@@ -90,7 +89,7 @@ class ImageRestore:
             for host in dict.fromkeys(self._swarm.hosts[key] for key in nodes):
                 image = t.cast(SavedImage, current_image(self._point, service, self._former_ids.get(host, ())))
                 self.images.append((host, dataclasses.replace(image, optional_node_ids=[])))
-            self.lines += [warning(image.limitation)] if image.limitation else []
+            self.lines += [say.warning(image.limitation)] if image.limitation else []
             self._add_start(service, nodes)
 
     def _selected(self, selector: Selector) -> list[Service]:
@@ -137,9 +136,9 @@ class ImageRestore:
         The cleanup that has removed an image may have taken the volumes too.
         """
         if service.name in self._lost and not self._swarm.workloads.policy.allow_empty:
-            remedy = (
-                f"To restore the image and the data, add {as_options({'restore_data': f'service/{service.name}'})}. "
-                "To start the service on an empty volume, add -e swarm_allow_empty_volumes=true"
+            remedy = say.text(
+                t"To restore the image and the data, add {say.options({'restore_data': f'service/{service.name}'})}. "
+                t"To start the service on an empty volume, add -e swarm_allow_empty_volumes=true"
             )
             raise Refused(f"restore only the image of service {service.name}", self._lost[service.name], remedy)
 
@@ -176,7 +175,7 @@ class ImageRestore:
             raise Refused(
                 attempted,
                 cause,
-                f"Bring that node back, or restore the data too: add {as_options({'restore_data': f'service/{service.name}'})}",
+                f"Bring that node back, or restore the data too: add {say.options({'restore_data': f'service/{service.name}'})}",
             )
         if not eligible:
             raise Refused(attempted, "no host of this run can take its tasks", "Check its constraints, and the nodes")

@@ -8,9 +8,8 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import warning
 from ...framework.planning.plan import Play
 from ...framework.planning.repetition import repetition
 from ...stores.points.choice.copy_choice import matching_copies
@@ -31,7 +30,7 @@ def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget], data_po
             cause = f"this repository has {point.describe(copy)} only from after its task had lost the original data"
             remedy = (
                 "If a secondary repository has an older recovery point, add -e swarm_data_use_copy=NAME. "
-                f"To take this copy anyway, add {as_options({'swarm_recovery_point': copy.point or point.id})}"
+                f"To take this copy anyway, add {say.options({'swarm_recovery_point': copy.point or point.id})}"
             )
             raise Refused(ATTEMPTED, cause, remedy)
 
@@ -59,9 +58,9 @@ def refuse_missed_tasks(swarm: SwarmData, point: Point, live: LiveRestore, succe
         "restore_data_nodes": {**succession.given_map(), node: host},
     }
     withdrawn = ["restore_data_confirmed"] if play.options.get("confirmed") else []
-    remedy = (
-        f"If it does not belong to {service}, add {succession.option_with({targets[0].copy.node_id: targets[0].host})}. "
-        f"To REPLACE the data of {service} with it, {repetition(play, variables, withdrawn)}"
+    remedy = say.text(
+        t"If it does not belong to {service}, add {succession.option_with({targets[0].copy.node_id: targets[0].host})}. "
+        t"To REPLACE the data of {service} with it, {repetition(play, variables, withdrawn)}"
     )
     raise Refused(ATTEMPTED, cause, remedy)
 
@@ -85,17 +84,19 @@ def coverage_lines(swarm: SwarmData, live: LiveRestore, selectors: t.Sequence[Se
         if any(selector.selects_service(service.names) for selector in selectors):
             named.add(name)
             if places := ", ".join(f"{data} on {host}" for host, data in live.unrestored[name]):
-                yield warning(f"this data of service {name} is NOT restored: {places}")
+                yield say.warning(f"this data of service {name} is NOT restored: {places}")
     for copy in (target.copy for target in live.targets):
         writers = swarm.services.keys() & {use.service for use in copy.uses if not use.read_only}
         if writers and writers.isdisjoint(named) and not any(selector.names_data(copy.data) for selector in selectors):
-            yield warning(
+            yield say.warning(
                 f"{copy.data} is also rolled back for {', '.join(sorted(writers))}, which writes to it and was not "
                 "requested. To restore less, name single volumes or paths instead of the service"
             )
     removed = {use.service for target in live.targets for use in target.copy.uses} - swarm.services.keys()
     if names := ",".join(f"service/{name}" for name in sorted(removed)):
         yield (
-            "To recreate the removed services that used this data, run after the restore: "
-            f"ansible-playbook quorate.swarm.bring_back {as_options({'bring_back': names})}"
+            say.text(
+                t"To recreate the removed services that used this data, run after the restore: "
+                t"ansible-playbook quorate.swarm.bring_back {say.options({'bring_back': names})}"
+            )
         )

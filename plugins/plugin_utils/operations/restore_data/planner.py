@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.storage import LocalData
 from ....module_utils.errors import Refused
 from ....module_utils.moment import moment_text
@@ -15,8 +16,7 @@ from ....module_utils.results.data_restore import DataRestoreResult, DataService
 from ....module_utils.workloads.other_runs import require_no_move
 from ....module_utils.workloads.overlaps import Operation
 from ....module_utils.workloads.overrides.restoring_label import restored_point
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import Line, detail, prefixed, warning
+from ...framework.planning.lines import Line, detail
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import Planner, Subject
@@ -216,7 +216,7 @@ def plan(play: Play) -> RestoreDataPlan:
     if not (named or of_images or missing):
         cause = "the recovery point has only read-only bind mounts of that name, and none of them is missing"
         paths = sorted({copy.source for copy in optional_copies_of(requested, point)})
-        raise Refused(ATTEMPTED, cause, f"To replace them, add {as_options({'restore_data': paths})}")
+        raise Refused(ATTEMPTED, cause, t"To replace them, add {say.options({'restore_data': paths})}")
     lines = [] if undo else point_lines(play, chosen, [target.copy for target in targets])
     reminders += [] if undo else changed_services(recorded, (target.copy for target in targets), deployed)
     unfinished = [service for service in stopped.values() if restored_point(service.spec) == identifier]
@@ -224,7 +224,7 @@ def plan(play: Play) -> RestoreDataPlan:
     if updated and not undo:
         _refuse_second_rollback(updated, stopped.keys() - {service.name for service in unfinished}, targets)
         lines.append(
-            warning(
+            say.warning(
                 f"the unfinished restore starts over, because {', '.join(updated)} has changed since. To keep the data that it "
                 f"has put in place, with all later changes, run instead: {CANCEL}"
             )
@@ -241,11 +241,11 @@ def plan(play: Play) -> RestoreDataPlan:
         *alone.lines,
     ]
     others = [service.name for service in stopped_services(swarm) if service.name not in stopped]
-    lines += [warning(f"service {name} stays stopped until its own restore is run again") for name in others]
+    lines += [say.warning(f"service {name} stays stopped until its own restore is run again") for name in others]
     images = [*_images_for(swarm, point, targets), *alone.images]
     for moved in _moved_tags(swarm, point, targets, {*users, *alone.names}):
-        lines.insert(0, warning(str(moved)))
-        reminders.append(warning(str(moved)))
+        lines.insert(0, say.warning(str(moved)))
+        reminders.append(say.warning(str(moved)))
         if image := moved.image_to_load if moved.service in alone.names else None:
             images.append((moved.host, image))
     environments = {name: service.facts.environment for name, service in swarm.services.items()}
@@ -322,9 +322,9 @@ def _refuse_second_rollback(updated: t.Sequence[str], released: set[str], target
                 f"{min(writers)}, which runs again"
             )
             names = ",".join(f"service/{name}" for name in updated)
-            remedy = (
-                f"To restore only the data of {', '.join(updated)} again, add {as_options({'restore_data': names})}. "
-                f"To keep all data as it is, or before you restore all of it again, run: {CANCEL}"
+            remedy = say.text(
+                t"To restore only the data of {', '.join(updated)} again, add {say.options({'restore_data': names})}. "
+                t"To keep all data as it is, or before you restore all of it again, run: {CANCEL}"
             )
             raise Refused(ATTEMPTED, cause, remedy)
 
@@ -443,7 +443,7 @@ def replaced(play: Play) -> Plan:
         return Plan(failures=[*failures, *([_FINISH_OR_UNDO, GIVE_UP] if planned.in_place else [_RUN_AGAIN])])
     names = stopped.value.services if stopped.value else ()
     lines = [
-        warning(
+        say.warning(
             f"service {name} was deployed or scaled during the restore, and was stopped again. What its tasks "
             "wrote meanwhile may not be in the restored data"
         )
@@ -485,10 +485,10 @@ def report(play: Play) -> Plan:
         if outcome.value:
             images += [(host, image) for image in outcome.value.images if image not in outcome.value.failed_images]
             summary.lines += [detail(f"{host}: loaded image {image}") for image in outcome.value.images]
-            summary.lines += [warning(f"{host}: {failure}") for failure in outcome.value.failed_images.values()]
-            summary.lines += [warning(f"{host}: {problem}") for problem in outcome.value.skipped_images.values()]
+            summary.lines += [say.warning(f"{host}: {failure}") for failure in outcome.value.failed_images.values()]
+            summary.lines += [say.warning(f"{host}: {problem}") for problem in outcome.value.skipped_images.values()]
             summary.lines += [
-                warning(f"{host}: {data.kind} {data.source} {_RESUMED}")
+                say.warning(f"{host}: {data.kind} {data.source} {_RESUMED}")
                 for data in outcome.value.data
                 if data.was_in_place
             ]
@@ -565,7 +565,7 @@ def cancel(play: Play) -> CancelPlan:
         planned.lines.append(detail("No restore is unfinished"))
         planned.verdict = ["No restore is unfinished, so nothing was cancelled."]
     unseen = sorted(node.hostname for node in swarm.nodes.values() if node.id not in swarm.facts)
-    planned.lines += [warning(f"{name} was not searched for downloads") for name in unseen]
+    planned.lines += [say.warning(f"{name} was not searched for downloads") for name in unseen]
     return planned
 
 
@@ -578,7 +578,7 @@ def reverted(play: Play) -> Plan:
 
 def _host_failures(outcomes: t.Mapping[str, Outcome[DataRestoreResult]]) -> list[str]:
     return [
-        f"{host}: {outcome.cause or 'the host did not answer'}."
+        say.text(t"{host}: {outcome.cause or 'the host did not answer'}.")
         for host, outcome in outcomes.items()
         if outcome.value is None
     ]
@@ -590,7 +590,7 @@ def cancelled(play: Play) -> Plan:
     planned = play.required("plan", CancelPlan)
     summary = Plan(lines=list(planned.outcome), failures=_host_failures(play.outcomes("discarded", DataRestoreResult)))
     for host, outcome in play.outcomes("discarded", DataRestoreResult).items():
-        summary.lines += [prefixed(f"{host}: ", note) for note in (outcome.value.notes if outcome.value else ())]
+        summary.lines += [say.prefixed(f"{host}: ", note) for note in (outcome.value.notes if outcome.value else ())]
     failing = failing_services(play).intersection(planned.names)
     service_states = service_lines([name for name in planned.names if name not in failing], planned.names)
     summary.lines += map(detail, service_states)

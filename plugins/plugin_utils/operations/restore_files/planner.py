@@ -8,13 +8,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.listing import size_text
 from ....module_utils.parsing.excludes import Excludes
 from ....module_utils.parsing.volume_paths import relative_paths
 from ....module_utils.results.data_files import Extracted, StoredFile, StoredFiles
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import detail, warning
+from ...framework.planning.lines import detail
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
@@ -124,13 +124,15 @@ def _describe_copy(point: Point, copy: Copy) -> str:
 
 def _caveats(point: Point, copy: Copy) -> t.Iterator[str]:
     if copy.method == "live":
-        yield warning(f"{copy.data} was copied while in use, and may be inconsistent")
+        yield say.warning(f"{copy.data} was copied while in use, and may be inconsistent")
     if copy.excludes:
         yield f"Its backup excluded: {', '.join(copy.excludes)}"
     for inner in PathIndex((other.path, other) for other in point.copies if other.node_id == copy.node_id).below(
         copy.path
     ):
-        yield warning(f"{inner.data} is inside {copy.data}, and has a copy of its own. Take those files from that copy")
+        yield say.warning(
+            f"{inner.data} is inside {copy.data}, and has a copy of its own. Take those files from that copy"
+        )
 
 
 @PLANNER.phase(required=["__restore_files_point", "__restore_files_listed", "__restore_files_extracted"])
@@ -157,7 +159,7 @@ def report(play: Play) -> FilesReport:
     else:
         result.verdict = [f"Recovery point {point.id} has no data."]
         if sources:
-            option = as_options({"restore_files_source": sources[0] if len(sources) == 1 else "NAME"})
+            option = say.options({"restore_files_source": sources[0] if len(sources) == 1 else "NAME"})
             result.verdict = [f"Nothing was restored. To list the files of a volume or path, add {option}"]
     result.stats = result.result_fields()
     return result
@@ -194,7 +196,7 @@ def _add_extracted(result: FilesReport, extracted: Extracted, copy: Copy, step: 
     result.lines += [detail(line.strip()) for line in result.verdict]
     if not extracted.has_owners:
         result.lines.append(
-            warning("without root, the files do not get their former owners. To keep them, restore on a node")
+            say.warning("without root, the files do not get their former owners. To keep them, restore on a node")
         )
 
 
@@ -210,7 +212,7 @@ def _add_listed(result: FilesReport, listed: StoredFiles, copy: Copy) -> None:
         f"which have {size_text(listed.size)} in total. Nothing was restored."
     ]
     if listed.total > len(listed.files):
-        result.verdict.append(f"  To list all, add {as_options({'restore_files_max_entries': listed.total})}")
+        result.verdict.append(f"  To list all, add {say.options({'restore_files_max_entries': listed.total})}")
         result.verdict.append("  To list one directory, add -e restore_files_paths=DIRECTORY")
     result.verdict.append(f"  To restore these files, {_TO_RESTORE}")
     result.lines += [detail(line.strip()) for line in result.verdict]

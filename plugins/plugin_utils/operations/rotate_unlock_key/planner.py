@@ -13,10 +13,11 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.moment import moment
 from ...framework.keys.rotation import ROTATE_KEY, Rotation, rotations_of
 from ...framework.planning.blank_managers import report_blank_managers
-from ...framework.planning.lines import detail, prefixed, to_do, warning, with_brief
+from ...framework.planning.lines import detail, to_do, with_brief
 from ...framework.planning.options.rotate_unlock_key import RotateUnlockKeyOptions
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
@@ -182,10 +183,10 @@ def report(play: Play) -> RotationReport:
 
     def describe(stats: SwarmRotationStats) -> str:
         rotation = rotations[stats.cluster_id]
-        line = prefixed(
+        line = say.prefixed(
             f"{rotation.describe_change(check=play.check)}; ", rotation.describe_verification(check=play.check)
         )
-        return prefixed(f"{line}; ", _change_warning(rotation)) if rotation.change_error else line
+        return say.prefixed(f"{line}; ", _change_warning(rotation)) if rotation.change_error else line
 
     swarm_stats = [_stats_of(rotation) for rotation in rotations.values()]
     swarms = [dataclasses.replace(rotation.swarm, problem=rotation.problem) for rotation in rotations.values()]
@@ -213,15 +214,15 @@ add_delegated_phases(PLANNER)
 
 
 def _change_warning(rotation: Rotation) -> str:
-    return warning(f"the change took effect although its task failed: {rotation.change_error}")
+    return say.warning(t"the change took effect although its task failed: {rotation.change_error}")
 
 
 def _warnings(rotation: Rotation, *, check: bool) -> list[str]:
     """Return what the verdict of a successful rotation does not say."""
-    warnings = [warning(rotation.describe_absence())] if rotation.missing and not check else []
+    warnings = [say.warning(rotation.describe_absence())] if rotation.missing and not check else []
     if rotation.change_error:
         warnings.append(_change_warning(rotation))
-    return [prefixed(f"swarm {rotation.swarm.cluster_id}: ", line) for line in warnings]
+    return [say.prefixed(f"swarm {rotation.swarm.cluster_id}: ", line) for line in warnings]
 
 
 def _left_to_do(play: Play, rotations: list[Rotation]) -> list[str]:

@@ -11,10 +11,9 @@ import re
 import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import OMIT_NONE
 from ....module_utils.errors import Refused
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import prefixed, warning
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner, Scope
 from ...swarm.nodes.wording import announcements
@@ -192,7 +191,7 @@ def plan(play: Play) -> SchedulePlan:
             lines += _check_replaced(options, host, has_moved=bool(former and not former.stat.exists))
             if tried.has_data_repository:
                 lines += _unused_repository(options, host)
-            of_host = (prefixed(f"{host.name}: ", line) for line in lines)
+            of_host = (say.prefixed(f"{host.name}: ", line) for line in lines)
             result.lines += announcements(of_host, is_check_mode=play.check)
             result.verdicts[host.name] = f"The schedule is installed on {host.name}: {lines[0]}."
         elif host.has_timer or _replaced(options, host):
@@ -257,7 +256,7 @@ def _installation(options: ScheduleOptions, host: _ControlHost) -> tuple[Schedul
     defaults = ScheduleOptions()
     ignored = [f"schedule_{name}" for name in unused if getattr(options, name) != getattr(defaults, name)]
     if ignored:
-        lines.append(warning(f"{runner} will ignore {', '.join(ignored)}. Remove that, or change schedule_method"))
+        lines.append(say.warning(f"{runner} will ignore {', '.join(ignored)}. Remove that, or change schedule_method"))
     return step, lines
 
 
@@ -270,10 +269,10 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
     ):  # one of the same name is replaced
         return []
     return [
-        warning(
-            f"swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
-            "will store them for this inventory. To add one, repeat this command with "
-            f"{as_options({'schedule_name': f'{options.name}-data', 'schedule_playbook': BACKUP_DATA})}"
+        say.warning(
+            t"swarm_data_repository is set, but {options.playbook} stores no volumes, and no schedule on this host "
+            t"will store them for this inventory. To add one, repeat this command with "
+            t"{say.options({'schedule_name': f'{options.name}-data', 'schedule_playbook': BACKUP_DATA})}"
         )
     ]
 
@@ -282,12 +281,12 @@ def _require_archive_schedule(options: ScheduleOptions, host: _ControlHost) -> N
     """Raise Refused unless another schedule fills swarm_copies, which may be the only backup away from the controller."""
     if any(schedule.name != options.name for schedule in _schedules_of(BACKUP, options, host)):
         return
-    archives = as_options({"schedule_name": f"{options.name}-archives", "schedule_playbook": BACKUP})
+    archives = say.options({"schedule_name": f"{options.name}-archives", "schedule_playbook": BACKUP})
     raise Refused(
         f"schedule {BACKUP_DATA}",
         "it copies nothing to swarm_copies, and no other schedule would fill that",
         f"To fill it, first repeat this command with {archives}. "
-        f"To do without these copies, add {as_options({'schedule_playbook': BACKUP_DATA})}",
+        f"To do without these copies, add {say.options({'schedule_playbook': BACKUP_DATA})}",
     )
 
 
@@ -330,13 +329,13 @@ def _check_replaced(options: ScheduleOptions, host: _ControlHost, *, has_moved: 
     if has_same_arguments and (schedule.playbook, options.playbook) == (BACKUP, BACKUP_DATA):
         if any(other.name != options.name for other in _schedules_of(BACKUP, options, host)):
             return
-        yield warning(
-            f"{schedule.name} will store the swarm's state in its recovery points, and no longer in swarm_copies. "
-            "To have both, repeat this command with "
-            f"{as_options({'schedule_name': f'{options.name}-archives', 'schedule_playbook': BACKUP})}"
+        yield say.warning(
+            t"{schedule.name} will store the swarm's state in its recovery points, and no longer in swarm_copies. "
+            t"To have both, repeat this command with "
+            t"{say.options({'schedule_name': f'{options.name}-archives', 'schedule_playbook': BACKUP})}"
         )
     elif not has_same_arguments or schedule.playbook != options.playbook:
-        yield warning(f"{schedule.name} will no longer run {schedule.playbook} with its former arguments. {remedy}")
+        yield say.warning(f"{schedule.name} will no longer run {schedule.playbook} with its former arguments. {remedy}")
 
 
 def _inventory_spellings(options: ScheduleOptions) -> tuple[str, str]:

@@ -10,12 +10,11 @@ import json
 import re
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
 from ....module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
-from ....module_utils.yaml_text import as_options
 from ...framework.output.excerpt import excerpt
-from ...framework.planning.lines import warning
 from ...framework.settings.specs import ROLES
 from .preflight import PreflightFindings
 
@@ -115,11 +114,11 @@ class ScheduleTrial:
         reached = abridged([findings.host for findings in hosts if not findings.login_error])
         return [
             f"{self.user} can load {self.playbook} and its settings, and log in to {reached}",
-            *(warning(f"{self.user} {line}") for line in lost),
+            *(say.warning(f"{self.user} {line}") for line in lost),
             *sorted({f"for {self.user}, {note}" for findings in hosts for note in findings.notes}),
             *self._other_home(hosts, caller),
             *(
-                warning(
+                say.warning(
                     f"for {self.user}, swarm_escrow_file is {path}, which does not exist. If you have an escrow, give its absolute path"
                 )
                 for path in sorted({findings.missing_escrow for findings in hosts} - {""})
@@ -138,10 +137,10 @@ class ScheduleTrial:
             f"the ~ in {' and '.join(names)} is another directory for {self.user} than for you, so your own runs and "
             "restores will not see the schedule's backups"
         )
-        remedy = f"Use an absolute path, or add {as_options({'schedule_user': caller})}"
+        remedy = say.text(t"Use an absolute path, or add {say.options({'schedule_user': caller})}")
         if self.user == "root":
             raise self._refusal(cause, remedy)
-        yield warning(f"{cause}. {remedy}")
+        yield say.warning(t"{cause}. {remedy}")
 
     def _require_settings(self, hosts: list[PreflightFindings], given: t.Mapping[str, str]) -> None:
         compared = [findings for findings in hosts if findings.fingerprints]
@@ -165,7 +164,7 @@ class ScheduleTrial:
         return Refused(
             f"schedule {self.playbook}",
             f"a trial as {self.user} failed: {cause}",
-            f"{remedy}. {unchanged}",
+            t"{remedy}. {unchanged}",
             arguments=exact_remedy,
         )
 

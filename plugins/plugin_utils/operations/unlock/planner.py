@@ -8,7 +8,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
+from ....module_utils.message import Severity, severity_of
 from ....module_utils.results.engine import EngineResult
 from ....module_utils.results.unlock import QuorumNumbers, UnlockFacts, UnlockResult
 from ....module_utils.workloads.impact import Event, impact_of
@@ -16,17 +18,7 @@ from ....module_utils.workloads.workload import Workloads
 from ...framework.keys.rotation import STORE_KEY
 from ...framework.planning.failed_results import if_returned
 from ...framework.planning.host_info import HostInfo, HostInfos, describe_state
-from ...framework.planning.lines import (
-    Severity,
-    brief_of,
-    detail,
-    failed,
-    prefixed,
-    severity_of,
-    to_do,
-    warning,
-    with_brief,
-)
+from ...framework.planning.lines import brief_of, detail, to_do, with_brief
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
@@ -134,7 +126,7 @@ def plan(play: Play) -> UnlockPlan:
         try:
             play.adopt_settings(swarm.infos, must_agree=False)
         except Refused as error:  # a step that needs the setting fails, but no other swarm stays locked
-            lines.append(warning(f"swarm {swarm.cluster_id}: {error}"))
+            lines.append(say.warning(f"swarm {swarm.cluster_id}: {error}"))
     restartable = {host: info for host, info in selected.items() if _may_restart(play, host)}
     lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(restartable)]
     steps = {host: info.cluster_id for host, info in selected.items()}
@@ -206,21 +198,21 @@ def report(play: Play) -> Plan:
     """Report on each swarm and host. A locked manager, or a swarm without a quorum, is a failure."""
     statuses = _host_statuses(play)
     swarms = _swarm_statuses(play, statuses)
-    lines = [prefixed(f"swarm {swarm.cluster_id}: ", _describe_swarm(swarm, check=play.check)) for swarm in swarms]
+    lines = [say.prefixed(f"swarm {swarm.cluster_id}: ", _describe_swarm(swarm, check=play.check)) for swarm in swarms]
     lines = [line if severity_of(line) is Severity.ERROR else detail(line) for line in lines]
     lines += _host_lines(play, statuses, swarms)
     lines += [
-        prefixed(f"host {host}: ", note) for host in sorted(play.infos) for note in _describe_completion(play, host)
+        say.prefixed(f"host {host}: ", note) for host in sorted(play.infos) for note in _describe_completion(play, host)
     ]
     for swarm in swarms:
         lines += _key_advice(swarm, has_escrow=play.for_hosts(swarm.managers).has_escrow)
     holds = hold_report(play)
-    lines += [*holds.lines, *(failed(failure) for failure in holds.failures)]
+    lines += [*holds.lines, *(say.failed(failure) for failure in holds.failures)]
     if not swarms:
-        lines.append(failed("no swarm was found: no host of this play is a manager"))
+        lines.append(say.failed("no swarm was found: no host of this play is a manager"))
     elif unknown := _unknown_managers(play, swarms):
         lines.append(
-            failed(
+            say.failed(
                 f"another swarm may still be locked: more managers are unreachable ({', '.join(unknown)}) than are "
                 "missing from the swarms that were found. Start them and run again, or remove retired hosts from the "
                 "managers' group"
@@ -244,13 +236,13 @@ def _host_lines(play: Play, statuses: dict[str, HostStatus], swarms: list[SwarmS
     }
     lines = []
     for host, text in texts.items():
-        line = prefixed(f"host {host}: ", text)
+        line = say.prefixed(f"host {host}: ", text)
         alike = [other for other in texts if texts[other] == text]
         is_notable = (
             severity_of(text) is Severity.ERROR or statuses[host].stuck or statuses[host].state == "unreachable"
         )
         if is_notable and host == alike[0]:
-            lines.append(with_brief(line, f"host{'s' * (len(alike) > 1)} {', '.join(alike)}: {text}"))
+            lines.append(with_brief(line, t"host{'s' * (len(alike) > 1)} {', '.join(alike)}: {text}"))
         else:
             lines.append(detail(line))
     return lines
@@ -394,15 +386,15 @@ def _describe_swarm(swarm: SwarmStatus, *, check: bool) -> str:
         unknown = f"its quorum is unknown, because this run leaves out {', '.join(swarm.left_out)}"
         if check or not swarm.unlocked:
             return unknown
-        return failed(f"no leader was found, and {unknown}. Run again without --limit")
+        return say.failed(f"no leader was found, and {unknown}. Run again without --limit")
     if check and swarm.can_have_quorum:
         return f"{unlocked} would be unlocked"
     failure = f"no quorum: {unlocked} known to be unlocked, {quorum.majority or 'a majority'} needed"
     if swarm.can_have_quorum:
-        return failed(
-            f"{failure}. They have elected no leader yet: run again. If that fails too, find the cause: {CHECK_HEALTH.command}"
+        return say.failed(
+            t"{failure}. They have elected no leader yet: run again. If that fails too, find the cause: {CHECK_HEALTH.command}"
         )
-    return failed(failure)
+    return say.failed(failure)
 
 
 def _key_advice(swarm: SwarmStatus, *, has_escrow: bool) -> list[str]:
@@ -421,7 +413,7 @@ def _key_advice(swarm: SwarmStatus, *, has_escrow: bool) -> list[str]:
     else:
         return []
     caution = "Do not restart another manager before the key is saved: without a quorum, it cannot be read"
-    return [failed(f"no key for {', '.join(locked)}. {caution}. {advice}")]
+    return [say.failed(f"no key for {', '.join(locked)}. {caution}. {advice}")]
 
 
 def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leader: bool) -> str:
@@ -430,11 +422,11 @@ def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leade
     if status.state in ("inactive", "worker"):
         return f"nothing to unlock, {status.description}"
     if status.error:
-        return failed(status.error)
+        return say.failed(status.error)
     if status.state in LEADERLESS and swarm_has_leader:
-        return failed("it is unlocked, but has not found the leader of its swarm; see the journal of its engine")
+        return say.failed("it is unlocked, but has not found the leader of its swarm; see the journal of its engine")
     if not status.is_unlocked:
-        return failed(status.description)
+        return say.failed(status.description)
     outcome = play.outcome("tried", UnlockResult, host)
     attempt = if_returned(outcome, UnlockFacts)
     text = "was not locked"
@@ -461,7 +453,7 @@ def _describe_completion(play: Play, host: str) -> list[str]:
         notes.append(f"the swarm listed it as down, so its engine {verb} restarted and unlocked again")
     notes += [f"container {name} {verb} started again" for name in _started_containers(result)]
     if outcome.failed:
-        notes.append(failed(outcome.cause))
+        notes.append(say.failed(outcome.cause))
     return notes
 
 

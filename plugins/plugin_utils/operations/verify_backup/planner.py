@@ -8,19 +8,20 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.archive.choice import newest_first
 from ....module_utils.archive.manifest import cluster_of_name
 from ....module_utils.encoding import encode
 from ....module_utils.errors import BadArchive, Refused, SwarmError, WrongKey
+from ....module_utils.message import Severity
 from ....module_utils.results.archive_fetch import ArchiveListing
 from ....module_utils.results.backup_info import ArchiveInfo, BackupInfo, DrillResult
 from ....module_utils.results.steps import total_seconds
-from ...framework.planning.lines import Severity, detail, to_do, warning, with_brief, with_severity
+from ...framework.planning.lines import detail, to_do, with_brief
 from ...framework.planning.options.verify_backup import VerifyBackupOptions
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner, Scope
-from ...framework.settings.module_options import with_variable_names
 from ...framework.settings.specs import spec_of
 from ...framework.settings.swarm_settings import POINT_SOURCE
 from ...stores.metrics.metrics import MetricsFile, VerifiedArchive, readiness_metrics, verification_metrics
@@ -126,7 +127,7 @@ class VerifyReport(ReportWithMetrics):
 def subjects(play: Play) -> SubjectsPlan:
     """Decide whether to verify recovery points, archives or both, and for which hosts they are looked up."""
     teams = Teams(play)
-    decided = SubjectsPlan(readers={}, parts={}, listing=[], lines=[warning(line) for line in teams.absent])
+    decided = SubjectsPlan(readers={}, parts={}, listing=[], lines=[say.warning(line) for line in teams.absent])
     for team in teams.all:
         together = play.for_hosts(team.hosts)
         # The points are read once for the team.
@@ -174,7 +175,7 @@ def plan(play: Play) -> VerifyPlan:
             decided.refused[team.lead] = str(error)
         else:
             if cause := play.outcome("points", ChosenPoints, team.lead).cause:
-                decided.refused[team.lead] = f"{cause}."
+                decided.refused[team.lead] = say.text(t"{cause}.")
     if len(teams.all) == 1:
         decided.failures = list(decided.refused.values())
     return decided
@@ -236,7 +237,7 @@ def _select(play: Play, team: Team) -> dict[str, list[str]]:
     for host, outcome in play.outcomes("listed", ArchiveListing).items():
         if host in team.trusted:
             if outcome.value is None:
-                raise Refused("list the archives", f"{host}: {outcome.cause}")
+                raise Refused("list the archives", t"{host}: {outcome.cause}")
             listings[host] = outcome.value
     selected: dict[str, list[str]] = {}
     for hosts in [[host] for host in listings] if team.is_named or not listings else [list(listings)]:
@@ -328,7 +329,7 @@ def report(play: Play) -> VerifyReport:
     for team in concerned:
         name = f"Swarm {team.cluster_id}" if team.cluster_id else f"On {', '.join(team.hosts)}"
         if team.lead in refused:
-            summary.failures.append(f"{name}: NOT VERIFIED: {refused[team.lead]}")
+            summary.failures.append(say.text(t"{name}: NOT VERIFIED: {refused[team.lead]}"))
             continue
         summary.verdict += [f"  {name}:"] if len(concerned) > 1 else []
         failures_before = len(summary.failures)
@@ -363,7 +364,7 @@ def _report_team(play: Play, team: Team, levels: t.Mapping[str, str], summary: V
     summary.verdict.append(f"  {title}")
     summary.archives += results
     for result in results:
-        line = f"{result.path} on {result.host}: {verdict(result)}"
+        line = say.text(t"{result.path} on {result.host}: {verdict(result)}")
         summary.lines += [line, *_notes(result)]
         if not result.good:
             summary.failures.append(line)
@@ -440,7 +441,7 @@ def _add_part(summary: Plan, outcome: Outcome[ReadPart], *, check: bool) -> None
     read = outcome.value
     if read is None:
         if outcome.cause:
-            summary.failures.append(f"The whole repository: NOT VERIFIED: {outcome.cause}.")
+            summary.failures.append(say.text(t"The whole repository: NOT VERIFIED: {outcome.cause}."))
         return
     subject = f"Part {read.part} of {read.parts} of {read.repository}"
     if read.problem and not read.is_damaged:
@@ -476,7 +477,7 @@ def _verifications(play: Play, team: Team) -> t.Iterator[Verification]:
         for item in outcome.items if host in team.trusted else ():
             info = item.value.archives[0] if item.value else None
             if info and info.problem:
-                info = dataclasses.replace(info, problem=with_variable_names(info.problem, "verify_backup"))
+                info = dataclasses.replace(info, problem=info.problem)
             yield Verification(host, item.loop_item(str), info.problem if info else item.message, info)
 
 
@@ -489,7 +490,7 @@ def verdict(result: Verification) -> str:
     if is_unread or (result.info and result.info.error == WrongKey.kind):  # the archive may well be sound
         return f"NOT VERIFIED: {result.problem}"
     if not result.good:
-        return f"NOT GOOD: {result.problem}"
+        return say.text(t"NOT GOOD: {result.problem}")
     return _describe_drill(result.info.boot) if result.info and result.info.boot else "good"
 
 
@@ -513,7 +514,7 @@ def _describe_drill(drill: DrillResult) -> str:
 
 
 def _caveat(text: str) -> str:
-    return with_severity(f"Warning: {text}", Severity.WARNING)
+    return say.with_severity(f"Warning: {text}", Severity.WARNING)
 
 
 def _notes(result: Verification) -> list[str]:

@@ -9,10 +9,11 @@ import collections
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import OMIT_NONE
 from ....module_utils.moment import moment_text
 from ....module_utils.results.data_verify import DataVerifyResult, TrialResult
-from ...framework.planning.lines import warning, with_brief
+from ...framework.planning.lines import with_brief
 from ...framework.planning.options.verify_backup import VerifyBackupOptions
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Play
@@ -62,7 +63,7 @@ class CopyVerdict:
     def __str__(self) -> str:
         name = f"{self.kind} {self.source} of {self.hostname}{' (LIVE copy)' if self.method == 'live' else ''}"
         line = f"{name} in recovery point {self.recovery_point}, on {self.host}: {self.outcome}"
-        return f"{line}: {self.problem}" if self.problem and not self.limitation else line
+        return say.text(t"{line}: {self.problem}") if self.problem and not self.limitation else line
 
     @property
     def outcome(self) -> str:
@@ -130,7 +131,7 @@ class PointVerification:
     @property
     def choices(self) -> list[str]:
         """What the plan of a restore would say of the copies that are tried."""
-        lines = [warning(text) for text in self._gaps(is_exact=False)]
+        lines = [say.warning(text) for text in self._gaps(is_exact=False)]
         for chosen in self._chosen.chosen:
             lines += choice_lines(self._play, chosen, self._tried(chosen.point.cluster_id))
         return lines
@@ -211,7 +212,9 @@ def _verdict(host: str, point: Point, copy: Copy, trial: RestoreTrial, result: T
         source=copy.source,
         method="read-only" if copy.is_optional else copy.method,
         result=result.result,
-        problem=f"service {trial.service}: {result.problem}" if trial.service and result.problem else result.problem,
+        problem=say.text(t"service {trial.service}: {result.problem}")
+        if trial.service and result.problem
+        else result.problem,
         limitation=result.limitation,
         is_rejected=result.is_rejected or None,
     )

@@ -9,12 +9,11 @@ import dataclasses
 import os
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.archive import choice
 from ....module_utils.archive.manifest import ENCRYPTED, cluster_of_name, time_of_name
 from ....module_utils.encoding import OMIT_NONE
 from ....module_utils.results.archive_fetch import ArchiveListing
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import warning
 from ...framework.planning.outcome import Outcome
 from .copies import CopyDestination
 
@@ -73,7 +72,7 @@ class FoundArchive:
 
     def options(self) -> str:
         """Return the options of a command that name exactly this archive."""
-        return as_options(variables_for(self.path, self.listing.source.host))
+        return say.options(variables_for(self.path, self.listing.source.host))
 
 
 def variables_for(path: str, host: str) -> dict[str, str]:
@@ -105,7 +104,7 @@ def unread_places(listings: t.Sequence[PlaceListing]) -> list[str]:
     """Name each place that no host could read."""
     read = {listing.label for listing in listings if not listing.problem}
     problems = {listing.label: listing.problem for listing in reversed(listings) if listing.label not in read}
-    return [f"{label} could not be read: {problem}" for label, problem in sorted(problems.items())]
+    return [say.text(t"{label} could not be read: {problem}") for label, problem in sorted(problems.items())]
 
 
 def empty_destinations(listings: t.Sequence[PlaceListing]) -> list[str]:
@@ -134,7 +133,7 @@ def locate(listings: t.Sequence[PlaceListing]) -> tuple[ArchiveSource, list[str]
     """
     usual = listings[0]
     wanted = usual.source
-    warnings = [warning(sentence) for sentence in (*unread_places(listings[1:]), *empty_destinations(listings))]
+    warnings = [say.warning(sentence) for sentence in (*unread_places(listings[1:]), *empty_destinations(listings))]
     if not choice.is_latest(wanted.archive):
         having = [listing for listing in listings if listing.has(wanted.archive)]
         return (having[0].source, []) if having else (wanted, warnings)
@@ -143,7 +142,9 @@ def locate(listings: t.Sequence[PlaceListing]) -> tuple[ArchiveSource, list[str]
     swarms = choice.candidate_swarms(own, wanted.cluster_ids)
     if len(swarms) == 1 and anywhere[swarms[0]].created > own[swarms[0]].created:
         newer = anywhere[swarms[0]]
-        warnings.append(warning(f"'latest' is not the newest archive. To take {newer} instead, use {newer.options()}"))
+        warnings.append(
+            say.warning(f"'latest' is not the newest archive. To take {newer} instead, use {newer.options()}")
+        )
     if swarms or usual.problem or not anywhere:
         return wanted, warnings
     names = {cluster_id: archive.name for cluster_id, archive in anywhere.items()}

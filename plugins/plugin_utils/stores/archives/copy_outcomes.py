@@ -9,10 +9,10 @@ import os
 import re
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.archive.manifest import ENCRYPTED
 from ....module_utils.archive.retention import describe_other_series
 from ....module_utils.results.archive_copy import ArchiveCopyResult
-from ....module_utils.yaml_text import as_options
 from ...framework.planning.lines import to_do
 from ...framework.planning.plan import Play
 from .copies import CopyDestination, copy_plan, parse_copy_entry
@@ -73,9 +73,9 @@ def _result(play: Play, host: str, archive: str, destination: CopyDestination) -
     name = os.path.basename(archive)
     problem = None
     if cause := _failure_cause(play, host, destination):
-        problem = (
-            f"Could not copy {name} to {destination.target}: {cause}. It is kept as {archive} on {host}; "
-            f"correct the cause, and run: ansible-playbook quorate.swarm.copy_archive {as_options({'copy_archive_host': host})}"
+        problem = say.text(
+            t"Could not copy {name} to {destination.target}: {cause}. It is kept as {archive} on {host}; "
+            t"correct the cause, and run: ansible-playbook quorate.swarm.copy_archive {say.options({'copy_archive_host': host})}"
         )
     directory = parse_copy_entry(play.shared.swarm_copies[destination.place]).get("directory")
     if not directory:

@@ -8,10 +8,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
 from ....module_utils.parsing.destinations import shares_password
-from ....module_utils.yaml_text import as_options
 from ...framework.planning.plan import Play
 from ...framework.settings.backup_password import PASSWORD, backup_password, missing_password, parse_password
 from ...framework.settings.resolver import Settings
@@ -47,8 +47,8 @@ def require_later_copies(play: Play, hosts: t.Iterable[str]) -> None:
         try:
             protected_copy_plan(own, host)
         except Refused as error:
-            without = f"To go on without off-site archives, add {as_options({'swarm_copies': []})}"
-            raise Refused(error.attempted, f"{error.cause}. {without}", error.remedy) from None
+            without = say.text(t"To go on without off-site archives, add {say.options({'swarm_copies': []})}")
+            raise Refused(error.attempted, t"{error.cause}. {without}", error.remedy) from None
 
 
 def require_protected_copies(settings: Settings) -> None:

@@ -10,6 +10,7 @@ import os
 import shutil
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import SwarmError
 from ....module_utils.listing import size_text
 from ....module_utils.restic.restic_program import ResticFailed
@@ -53,7 +54,7 @@ def review_setup(settings: Settings, *, check_mode: bool) -> SetupReview:
     if settings.get(FORMER_PASSWORDS):
         review.failures += problems
     else:  # a password file may be installed later, and a restore needs only one destination
-        review.to_do += [f"correct this, or backups will fail. {problem}" for problem in problems]
+        review.to_do += [say.text(t"correct this, or backups will fail. {problem}") for problem in problems]
     return review
 
 

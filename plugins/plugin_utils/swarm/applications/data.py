@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ....module_utils import say
 from ....module_utils.workloads.data_location import Status, TaskData
 from ...stores.points.backup.service_commands import send_back_command
 from .data_advice import DataService, accept_command, node_name
@@ -30,7 +31,7 @@ def _problem(service: DataService, task: TaskData) -> Problem:
         LEFT_DATA if task.is_certain else MAY_HAVE_LEFT_DATA,
         task.name,
         f"the task is on {node}, but its data ({data}) {'is' if task.is_certain else 'may be'} on {home}",
-        f"{_way_back(service, task)}. Or, to continue with the data on {node}: {accept_command(seen, task)}",
+        say.text(t"{_way_back(service, task)}. Or, to continue with the data on {node}: {accept_command(seen, task)}"),
         severity="error" if task.is_certain else "warning",
         service=task.service,
         hosts=tuple(host for host in hosts if host in seen.storage),
@@ -42,5 +43,5 @@ def _way_back(service: DataService, task: TaskData) -> str:
     home = node_name(service.seen, task.home)
     if task.stays_behind:
         return f"Its {', '.join(map(str, task.stays_behind))} is not on {home}: copy all its data to one node"
-    command = f"To send it back, which keeps what it wrote on {node}: {send_back_command(task.service)}"
-    return ". ".join([*service.obstacles(may_repin=True), command])
+    command = say.text(t"To send it back, which keeps what it wrote on {node}: {send_back_command(task.service)}")
+    return say.join(". ", [*service.obstacles(may_repin=True), command])

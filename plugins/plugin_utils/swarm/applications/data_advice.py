@@ -10,6 +10,7 @@ import re
 import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import Json
 from ....module_utils.engine.model import Node
 from ....module_utils.engine.services.placement import constraints_of
@@ -36,7 +37,7 @@ def start_advice(seen: Observation, service_id: str) -> str:
     if data.only_home:
         return f"start it on its data: docker service update {data.pin_option()} {force}"
     if len(data.homes) > 1 and seen.abandoned(service_id):
-        return f"restart all its tasks, each on its data: {send_back_command(name)}"
+        return say.text(t"restart all its tasks, each on its data: {send_back_command(name)}")
     if len(data.homes) > 1:
         return f"label it with {JOB}=false. The next health check then prints how to start it"
     return "find the node with its data, and pin the service to that node"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import abridged
 from ....module_utils.results.info import GOSSIP_PORT
 from ....module_utils.results.overlay import AbsentPeer, OverlayNetwork
@@ -213,7 +214,7 @@ def _unreachable(seen: Observation, links: t.Sequence[_OverlayLink]) -> Problem:
     suspect = (unannounced or min(links, key=lambda link: link.target.is_manager)).target.host
     is_open = all(proves_open_port(link.source.overlay.networks, link.target.data_path_address) for link in links)
     if is_open and not links[0].network.encrypted:
-        remedy = f"Another network crosses the same port, so {renew_endpoints(seen, suspect)}"
+        remedy = say.text(t"Another network crosses the same port, so {renew_endpoints(seen, suspect)}")
         return _link_problem(UNREACHABLE, links, message, remedy)
     remedy = f"Allow the data path port (4789/udp by default) between the nodes, {IN_FIREWALLS}"
     ends = {end.host: end for link in links for end in (link.source, link.target)}
@@ -234,9 +235,9 @@ def _unreachable(seen: Observation, links: t.Sequence[_OverlayLink]) -> Problem:
         source = unannounced.source
         target = unannounced.target
         remedy += f". But {source.host} knows no endpoint of {target.host}, so try a restart first"
-        remedy += f". {restart_engine(seen, target.host)}"
+        remedy += say.text(t". {restart_engine(seen, target.host)}")
     else:
-        remedy += f". If no firewall is in the way, {renew_endpoints(seen, suspect)}"
+        remedy += say.text(t". If no firewall is in the way, {renew_endpoints(seen, suspect)}")
     return _link_problem(UNREACHABLE, links, message, remedy)
 
 

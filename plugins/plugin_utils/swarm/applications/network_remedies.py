@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ....module_utils.yaml_text import as_options
+from ....module_utils import say
 from .observation import Observation
 
 IN_FIREWALLS = "in both directions: in firewalld, ufw or any other firewall of the hosts, and in security groups"
@@ -15,10 +15,10 @@ def restart_engine(seen: Observation, host: str) -> str:
     """Advise how to restart the engine of a host, while its tasks with local data wait for it."""
     if not seen.swarm.host:
         return f"Recover the quorum, and then restart the engine of {host}"
-    options = f"-e health_remedy=restart {as_options({'health_restart_hosts': host})}"
-    return f"Restart the engine of {host}: ansible-playbook quorate.swarm.health {options}"
+    options = say.text(t"-e health_remedy=restart {say.options({'health_restart_hosts': host})}")
+    return say.text(t"Restart the engine of {host}: ansible-playbook quorate.swarm.health {options}")
 
 
 def renew_endpoints(seen: Observation, host: str) -> str:
     """The remedy for a link that is dead although the data path port is open. Either end may have the wrong entries."""
-    return f"one of the nodes may have stale forwarding entries. {restart_engine(seen, host)}"
+    return say.text(t"one of the nodes may have stale forwarding entries. {restart_engine(seen, host)}")

@@ -8,12 +8,14 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Task
 from ....module_utils.listing import abridged, counted
+from ....module_utils.message import Severity
 from ....module_utils.workloads.overrides.parking_label import PARKED
 from ...framework.output.notices import Notice, merged_lines
 from ...framework.planning.host_info import HostInfos
-from ...framework.planning.lines import Severity, condensed, detail, warning, with_severity
+from ...framework.planning.lines import condensed, detail
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import Planner, PlannerPhase
 from ...framework.planning.swarms import describe_states, swarms_of
@@ -212,7 +214,7 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
     if unchecked:
         summary += f"; data, ports and networks were not checked on {abridged(unchecked, _MOST_NAMES)}"
     plan.lines.append(detail(summary))
-    plan.lines += [warning(f"{sentence}.") for sentence in tasks.unconfirmed(seen)]
+    plan.lines += [say.warning(f"{sentence}.") for sentence in tasks.unconfirmed(seen)]
     plan.lines += map(detail, network.not_checked(seen))
     plan.stats.not_checked.extend(unchecked)
     if services:
@@ -234,8 +236,8 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
             )
         )
         if judgement.fails:
-            text = f"{problem.kind} ({problem.subject}): {_message_of(judgement)}. {problem.remedy}"
-            plan.lines.append(with_severity(f"FAILED {text}", Severity.ERROR))
+            text = say.text(t"{problem.kind} ({problem.subject}): {_message_of(judgement)}. {problem.remedy}")
+            plan.lines.append(say.with_severity(t"FAILED {text}", Severity.ERROR))
             _fail(plan, cluster_id, text)
 
 
@@ -254,7 +256,9 @@ def _warning_lines(judged: t.Sequence[JudgedProblem], expected: Expected) -> lis
     old = list(filter(is_old, judged))
     old_lines = lines_of(old)
     kinds = abridged(sorted({judgement.problem.kind for judgement in old}))
-    brief = f"{counted(len(old_lines), 'warning')} from before this run: {kinds}. For details: {CHECK_HEALTH.command}"
+    brief = say.text(
+        t"{counted(len(old_lines), 'warning')} from before this run: {kinds}. For details: {CHECK_HEALTH.command}"
+    )
     return [*new, *map(detail, accepted), *condensed(old_lines, brief)]
 
 
@@ -276,7 +280,7 @@ def _report_unseen(
     text = f"{title}: not checked, because no manager of this run could list the tasks{states}"
     plan.stats.not_checked.append(cluster_id)
     if _if_visible(before) and any(info.state == "quorum_lost" for info in own.values()):
-        text += f". The swarm had a quorum before this run. To find the cause: {CHECK_HEALTH.command}"
+        text += say.text(t". The swarm had a quorum before this run. To find the cause: {CHECK_HEALTH.command}")
         _fail(plan, cluster_id, text)
     plan.lines.append(text)
 

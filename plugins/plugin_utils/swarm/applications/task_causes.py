@@ -11,6 +11,7 @@ import re
 import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import Json
 from ....module_utils.engine.services.placement import constraints_of
 from ....module_utils.engine.services.purpose import restart_condition, restart_policy
@@ -22,7 +23,6 @@ from ....module_utils.results.info import NetworkInfo, ServiceInfo
 from ....module_utils.workloads.overlooked import nodes_with_room
 from ....module_utils.workloads.overrides.hold_label import HOLD
 from ....module_utils.workloads.overrides.parking_label import PARKED
-from ...framework.runtime.ad_hoc import ad_hoc_command
 from .data_advice import BRING_NODES_BACK, DataService, start_advice
 from .network_remedies import restart_engine
 from .observation import Observation
@@ -108,10 +108,12 @@ def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None)
     remedies = [_fill_in(_choose(seen, service, problem), seen, service, problem)]
     if seen.abandoned(service.id):
         remedies.append(
-            f"{_why_abandoned(seen.specs[service.id])}. Once the cause is gone, {start_advice(seen, service.id)}"
+            say.text(
+                t"{_why_abandoned(seen.specs[service.id])}. Once the cause is gone, {start_advice(seen, service.id)}"
+            )
         )
     hint = _hidden_images(seen, _hosts(seen, problem)) if re.search(MISSING_IMAGE, problem.error) else ""
-    return hint + ". ".join(remedies)
+    return hint + say.join(". ", remedies)
 
 
 def _fill_in(chosen: Remedy, seen: Observation, service: ServiceInfo, problem: TaskProblem) -> str:
@@ -135,8 +137,8 @@ def _fill_in(chosen: Remedy, seen: Observation, service: ServiceInfo, problem: T
         service=shlex.quote(service.name),
         running=service.running or 0,
         nodes=_node_names(seen, problem) or "the node",
-        read_check=ad_hoc_command(pattern, CHECK_OUTPUT.format(id=service.id), module="shell"),
-        delete_vxlan=ad_hoc_command(pattern, DELETE_VXLAN, module="shell"),
+        read_check=say.ad_hoc(pattern, CHECK_OUTPUT.format(id=service.id), module="shell"),
+        delete_vxlan=say.ad_hoc(pattern, DELETE_VXLAN, module="shell"),
         constraint=shlex.quote(constraints[0]) if len(constraints) == 1 else "CONSTRAINT",
         network=shlex.quote(suspects[0].name) if len(suspects) == 1 else "NETWORK",
     )

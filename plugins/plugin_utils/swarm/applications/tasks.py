@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Task
 from ....module_utils.engine.services.activity import Activity, activity_of, idle_count, runs_to_completion
 from ....module_utils.engine.services.running_tasks import by_position
@@ -80,7 +81,9 @@ def on_probation(seen: Observation) -> list[Task]:
 def job_or_server_advice(seen: Observation, service_id: str) -> str:
     """The remedy for a service whose task has exited with status 0, and is not restarted."""
     name = seen.specs[service_id]["Name"]
-    return f"If it is a server, {start_advice(seen, service_id)}. If it is a job, say so: {declare_job_command(name)}"
+    return say.text(
+        t"If it is a server, {start_advice(seen, service_id)}. If it is a job, say so: {declare_job_command(name)}"
+    )
 
 
 def _missing_tasks(seen: Observation, unproven: t.Collection[Task]) -> t.Iterator[Problem]:
@@ -129,9 +132,9 @@ def _below_replicas(
         history[0].state == "complete" for history in by_position(seen.histories[service.id])
     ):
         message += f"; {ENDED_CLEANLY}"
-        remedy = (
-            "A server also exits like this when its health check fails or its engine stops, so it needs the restart "
-            f"condition any. {job_or_server_advice(seen, service.id)}"
+        remedy = say.text(
+            t"A server also exits like this when its health check fails or its engine stops, so it needs the restart "
+            t"condition any. {job_or_server_advice(seen, service.id)}"
         )
     return Problem(
         BELOW_REPLICAS,

@@ -10,6 +10,7 @@ import copy
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import is_job, replicas_of
 from ....module_utils.engine.services.activity import Activity
 from ....module_utils.engine.services.placement import SchedulerNode, constraints_of, may_run, qualifies
@@ -22,7 +23,6 @@ from ....module_utils.workloads.node_constraints import is_pin
 from ....module_utils.workloads.overrides.registry import overrides_of
 from ....module_utils.workloads.overrides.spec_edits import with_constraints
 from ....module_utils.workloads.spread import judge
-from ....module_utils.yaml_text import as_options
 from .layout import ServiceSlot, TaskLayout
 
 SEE_HEALTH = "To see what to do about it, run: ansible-playbook quorate.swarm.health"
@@ -149,9 +149,9 @@ def require_movable(layout: TaskLayout, group: MoveGroup, *, bind_mounts: bool) 
         if "{{" in data.source:
             raise Refused(group.attempted, f"the template in {data} is not supported", "Use a fixed or a per-slot name")
         if data.kind != "volume" and not bind_mounts:
-            remedy = (
-                "To move that path of the host too, add -e move_data_bind_mounts=true. If its content is not needed, "
-                f"add {as_options({'swarm_disposable_volumes': with_disposable(layout, data.source)})}"
+            remedy = say.text(
+                t"To move that path of the host too, add -e move_data_bind_mounts=true. If its content is not needed, "
+                t"add {say.options({'swarm_disposable_volumes': with_disposable(layout, data.source)})}"
             )
             raise Refused(group.attempted, f"it has the {data} on {layout.name(group.source)}", remedy)
     for name in group.services:
@@ -205,8 +205,8 @@ def _require_restartable(layout: TaskLayout, name: str, group: MoveGroup) -> Non
     nodes = layout.nodes[name]
     spec = layout.specs[name]
     if layout.activities[name] is Activity.RUNNING and layout.swarm.services[name].facts.runs_to_completion:
-        remedy = (
-            f"Wait until it has finished. To stop it and run it again, add {as_options({'swarm_rerun_jobs': name})}"
+        remedy = say.text(
+            t"Wait until it has finished. To stop it and run it again, add {say.options({'swarm_rerun_jobs': name})}"
         )
         raise Refused(group.attempted, f"job {name} is running", remedy)
     is_per_slot = any("Task.Slot" in mount["Source"] for mount in layout.swarm.services[name].mounts)

@@ -9,6 +9,7 @@ import dataclasses
 import json
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.activity import Activity
 from ....module_utils.errors import Refused
 from ....module_utils.listing import size_text
@@ -23,8 +24,6 @@ from ....module_utils.workloads.move_record import (
 )
 from ....module_utils.workloads.move_tasks import may_have_written_to_target
 from ....module_utils.workloads.workload import Workloads
-from ....module_utils.yaml_text import as_options
-from ...framework.planning.lines import warning
 from ...framework.planning.swarms import api_host
 from .layout import TaskLayout
 from .targets import TargetChoice
@@ -146,7 +145,7 @@ def _require_answers(step: MoveStep, ends: t.Iterable[End]) -> None:
             continue
         remedy = (
             "Bring that host back, and run again. If it is gone for good, remove its node: "
-            f"ansible-playbook quorate.swarm.remove_node {as_options({'remove_node_node': end.name})}. Then cancel the move: {CANCEL_MOVE}"
+            f"ansible-playbook quorate.swarm.remove_node {say.options({'remove_node_node': end.name})}. Then cancel the move: {CANCEL_MOVE}"
         )
         if not step.move.has_stopped or (end is step.target and not step.move.may_be_in_place):
             remedy = f"Bring that host back, and run again. Or cancel the move: {CANCEL_MOVE}"
@@ -187,7 +186,7 @@ def hold_lines(step: MoveStep, before: Workloads) -> t.Iterator[str]:
             yield f"  service {effect.service} will be held on {step.source.name} during the copy"
         elif effect.fate is Fate.LEAVES_DATA:
             yield (
-                warning(
+                say.warning(
                     f"service {effect.service} cannot be held on {step.source.name} during the copy "
                     f"({effect.obstacle}). If that node fails, Swarm can start it without its data"
                 )
@@ -198,8 +197,10 @@ def _service_lines(step: MoveStep) -> t.Iterator[str]:
     for service in step.move.services:
         if service.activity is Activity.FINISHED:
             yield (
-                f"  job {service.name} has finished, and will be scaled to 0, because a new constraint would run it again. "
-                f"To run it on {step.target.name} instead, add {as_options({'swarm_rerun_jobs': service.name})}"
+                say.text(
+                    t"  job {service.name} has finished, and will be scaled to 0, because a new constraint would run it again. "
+                    t"To run it on {step.target.name} instead, add {say.options({'swarm_rerun_jobs': service.name})}"
+                )
             )
         elif service.activity is Activity.RESTING:
             yield f"  job {service.name} will run on {step.target.name} right after the move, and will not be waited for"
@@ -234,4 +235,4 @@ def unfinished_lines(step: MoveStep) -> t.Iterator[str]:
     else:
         yield f"Will take back the move of {step.title}, and start the services on the data of {source}"
         if move.phase is MovePhase.STARTED or (move.may_be_in_place and step.discards_writes):
-            yield warning(f"they may have accepted writes on {target}, which the data of {source} lacks")
+            yield say.warning(f"they may have accepted writes on {target}, which the data of {source} lacks")

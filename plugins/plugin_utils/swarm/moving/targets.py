@@ -10,6 +10,7 @@ import dataclasses
 import posixpath
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import Json
 from ....module_utils.engine.model import Task, reservations_of
 from ....module_utils.engine.services.placement import constraints_of, most_per_node, qualifies
@@ -21,7 +22,6 @@ from ....module_utils.results.data_move import DataMoveResult, InspectedData
 from ....module_utils.workloads.move_record import Move, MovedData, MovedService, mounts_digest
 from ....module_utils.workloads.node_rules import IN_MAINTENANCE
 from ....module_utils.workloads.overrides.spec_edits import with_constraints
-from ....module_utils.yaml_text import as_options
 from ...framework.planning.outcome import Outcome
 from .groups import MoveGroup, with_disposable
 from .layout import ServiceSlot
@@ -146,7 +146,7 @@ class Targets:
     def _require_readable(self, group: MoveGroup) -> None:
         host = self._swarm.hosts[group.source]
         if self._sources[host].value is None:
-            raise Refused(group.attempted, f"{host}: {self._sources[host].cause}", "Nothing was changed")
+            raise Refused(group.attempted, t"{host}: {self._sources[host].cause}", "Nothing was changed")
         own = {self._swarm.services[name].facts.id for name in group.services}
         for data, found in zip(group.data, self._originals(group), strict=False):
             if found.problem:
@@ -168,9 +168,9 @@ class Targets:
             return Refused(
                 group.attempted, "data leaves every node", "Add a node, or choose one: add -e move_data_target=NODE"
             )
-        reasons = [f"{self._layout.name(key)}: {text.rstrip('.')}" for key, text in obstacles.items()]
+        reasons = [say.text(t"{self._layout.name(key)}: {text.rstrip('.')}") for key, text in obstacles.items()]
         more = f". {len(reasons) - _MOST_NODES} more nodes are not shown" if len(reasons) > _MOST_NODES else ""
-        return Refused(group.attempted, f"no node can take it. {'. '.join(reasons[:_MOST_NODES])}{more}")
+        return Refused(group.attempted, t"no node can take it. {say.join('. ', reasons[:_MOST_NODES])}{more}")
 
     # -- why a node cannot take a group: a clause, or an empty string ----------------------------------------------
 
@@ -193,7 +193,7 @@ class Targets:
             if not qualifies(place, with_constraints(spec, [])["TaskTemplate"]):
                 return f"it lacks the platform or a plugin of service {name}"
         if not self._scope.target and not place.has(_ARCHITECTURE, architecture):
-            option = as_options({"move_data_target": self._layout.name(node_id)})
+            option = say.options({"move_data_target": self._layout.name(node_id)})
             return f"the data was written on {architecture}. If it is portable, add {option}"
         return missing_volume(self._layout, group, node_id)
 
@@ -255,7 +255,7 @@ class Targets:
                 yield (
                     f"it has no files in {path.target}, which is mounted and does not move. "
                     "Copy them there. If they are not needed, add "
-                    + as_options({"swarm_disposable_volumes": with_disposable(self._layout, path.source)})
+                    + say.options({"swarm_disposable_volumes": with_disposable(self._layout, path.source)})
                 )
 
     def _has_broken_service(self, group: MoveGroup) -> bool:

@@ -9,7 +9,8 @@ import typing as t
 
 from ....module_utils.engine.model import Node
 from ....module_utils.listing import counted
-from ...framework.planning.lines import Severity, detail, severity_of
+from ....module_utils.message import Severity, severity_of
+from ...framework.planning.lines import detail
 
 
 def announcements(lines: t.Iterable[str], *, is_check_mode: bool) -> list[str]:

@@ -12,6 +12,7 @@ import dataclasses
 import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.address import host_of
 from ....module_utils.argspec import DEAD_MAN
 from ....module_utils.host.daemon import SWITCH
@@ -22,7 +23,6 @@ from ...framework.planning.outcome import Outcome
 from ...framework.planning.own_groups import groups_remedy
 from ...framework.planning.plan import LEFT_OUT, Play
 from ...framework.planning.repetition import repetition
-from ...framework.runtime.ad_hoc import ad_hoc_command
 from ...framework.runtime.name_resolution import addresses_of
 from .engine_starts import has_damaged_store
 
@@ -68,8 +68,8 @@ class Fence:
         if any(manager.is_stranger for manager in self.blocking):
             left_out = [host for host, info in play.everybody().items() if info.raw == LEFT_OUT]
             remedy = groups_remedy(play, play.hosts, left_out)
-            sentences.append(f"If the inventory has several swarms, {remedy}. Otherwise extend --limit")
-        return ".\n".join(sentences)
+            sentences.append(say.text(t"If the inventory has several swarms, {remedy}. Otherwise extend --limit"))
+        return say.join(".\n", sentences)
 
     def reminders(self) -> list[str]:
         """Return the line of a plan that asks to keep the lost managers off, if there are any."""
@@ -88,9 +88,9 @@ class Fence:
         step = repetition(play, {variable: lost, **needed}, withdrawn=confirmation)
         sentences += [
             "If you can start these managers or repair their network, do that first. The quorum may return by itself.",
-            f"If they are gone for good, make sure that they stay off. To print the plan, {step}",
+            say.text(t"If they are gone for good, make sure that they stay off. To print the plan, {step}"),
         ]
-        return "\n".join(sentences)
+        return say.join("\n", sentences)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -152,14 +152,16 @@ def fence_plan(
     for host in sorted(aliases):
         info = infos[host]
         if info.raw == LEFT_OUT and all(aliases[host].isdisjoint(manager.aliases) for manager in managers):
-            unverified.append(_Unverified(aliases[host], f"{host}: {info.why}", is_stranger=True))
+            unverified.append(_Unverified(aliases[host], say.text(t"{host}: {info.why}"), is_stranger=True))
         elif info.raw == LEFT_OUT:
             unverified.append(
                 _Unverified(aliases[host], f"{host}: {info.why}; add it there; {_IF_LOST} it in {variable}")
             )
         elif info.is_silent:
             name = host if info.state == "unreachable" else ""
-            unverified.append(_Unverified(aliases[host], f"{host}: {info.why}; {_IF_LOST} it in {variable}", name))
+            unverified.append(
+                _Unverified(aliases[host], say.text(t"{host}: {info.why}; {_IF_LOST} it in {variable}"), name)
+            )
         elif _runs_no_manager(info) or info.cluster_id not in ("", cluster_id):
             fence.stopped.append(host)
         elif info.state == "daemon_down" and not (may_stop and _may_start_again(info)):
@@ -224,8 +226,10 @@ def _startable_reason(host: str, units: t.Sequence[str]) -> str:
     """
     if f"{SWITCH}.service" in units:
         return f"{host}: another operation has stopped its engine, and will start it again; wait until that has ended"
-    stop = ad_hoc_command(host, shlex.join(["systemctl", "stop", *units]))
-    return f"{host}: its engine does not answer, but {' and '.join(units)} can start it at any time; run: {stop}"
+    stop = say.ad_hoc(host, shlex.join(["systemctl", "stop", *units]))
+    return say.text(
+        t"{host}: its engine does not answer, but {' and '.join(units)} can start it at any time; run: {stop}"
+    )
 
 
 def _unverified_outsiders(

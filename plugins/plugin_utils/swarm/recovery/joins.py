@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import encode
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
@@ -128,7 +129,7 @@ def _add_join(plan: JoinsPlan, play: Play, candidate: _JoinCandidate, view: Host
         join.step.merged = _merged_settings(play, candidate, view)
     except Refused as error:
         plan.kept_out[host] = str(error).rstrip(".")
-        plan.lines.append(f"{host}: {error}")
+        plan.lines.append(say.text(t"{host}: {error}"))
         return
     _add_adoption(join.step, candidate, play.options_for(BringNodesBackOptions).successors.get(host))
     plan.joining[host] = join.step

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.activity import has_started
 from ....module_utils.results.hold import HoldResult
 from ....module_utils.workloads.data_location import Status, TaskData
 from ....module_utils.workloads.overrides.hold_label import Hold
 from ...framework.planning.host_info import HostInfo
-from ...framework.planning.lines import warning
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.swarms import swarms_of
 from ..applications.observation import Observation
@@ -29,12 +29,14 @@ def hold_report(play: Play) -> Plan:
     report = Plan()
     for host, outcome in sorted(play.outcomes("outage_released", HoldResult).items()):
         if outcome.value is None:
-            report.failures.append(f"Could not release the held tasks through {host}: {outcome.cause}. Run again.")
+            report.failures.append(
+                say.text(t"Could not release the held tasks through {host}: {outcome.cause}. Run again.")
+            )
             continue
         if outcome.value.services:
             verb = "would be" if play.check else "were"
             report.lines.append(f"Tasks {verb} held on their nodes, and released: {', '.join(outcome.value.services)}")
-        report.lines += [warning(line) for line in outcome.value.waiting]
+        report.lines += [say.warning(line) for line in outcome.value.waiting]
     return report
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.engine.services.host_storage import HostStorage
 from ....module_utils.results.storage_info import StorageInfo
 from ....module_utils.results.unpark import UnparkResult
@@ -14,7 +15,6 @@ from ....module_utils.workloads.overrides.hold_label import HOLD
 from ....module_utils.workloads.overrides.parking_label import GATE
 from ....module_utils.workloads.overrides.registry import overrides_of
 from ...framework.planning.host_info import HostInfo, HostInfos
-from ...framework.planning.lines import warning
 from ...framework.planning.plan import Plan, Play
 
 
@@ -67,10 +67,10 @@ def report_lines(play: Play) -> list[str]:
     lines = []
     if result.released:
         lines.append(f"{'Will release' if play.check else 'Released'} parked services: {', '.join(result.released)}")
-    lines += [warning(replica.message) for replica in (*result.started_empty, *result.waiting)]
+    lines += [say.warning(replica.message) for replica in (*result.started_empty, *result.waiting)]
     if still_parked(play):
         lines.append(
-            warning(
+            say.warning(
                 f"Still parked: {', '.join(still_parked(play))}. These services start no task without their data. "
                 "Unless a restore waits for your choice, bring back the nodes or the data, "
                 "and run: ansible-playbook quorate.swarm.bring_nodes_back. "

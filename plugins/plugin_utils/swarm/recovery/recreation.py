@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.engine.services.host_storage import HostStorage
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
 from ....module_utils.results.archive_fetch import FetchedArchive
 from ....module_utils.results.bring_back import BringBackResult, ObjectOutcome, SwarmObject
-from ...framework.planning.lines import detail, warning, with_brief
+from ...framework.planning.lines import detail, with_brief
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import NO_ANSWER, Plan, Play
 from ...framework.planning.swarms import Swarm, quorate_swarms
@@ -127,7 +128,7 @@ def planned_details(entry: ObjectOutcome) -> list[str]:
         details.append(f"CANNOT RUN: {entry.cannot_run}")
     lines = [f"{name_of(entry)} {text}" for text in details]
     if entry.runs_early and not entry.held:
-        lines.append(warning(f"the periodic job {entry.name} will run again at once, outside its schedule"))
+        lines.append(say.warning(f"the periodic job {entry.name} will run again at once, outside its schedule"))
     return lines
 
 

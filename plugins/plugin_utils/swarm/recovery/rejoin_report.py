@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.listing import abridged
 from ....module_utils.results.member import MemberResult
@@ -15,7 +16,7 @@ from ....module_utils.workloads.node_map import Machine, Match
 from ....module_utils.workloads.overrides.restoring_label import restored_point
 from ...framework.planning import host_names, other_swarm
 from ...framework.planning.host_info import HostInfo
-from ...framework.planning.lines import to_do, warning
+from ...framework.planning.lines import to_do
 from ...framework.planning.machines import machine_of
 from ...framework.planning.plan import CHECK_HEALTH, NO_ANSWER, Plan, Play
 from ..nodes import joining
@@ -70,7 +71,7 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
     if left_out := absent.left_out + (workers.not_joined if workers else []):
         report.lines.append(f"Left out as requested: {', '.join(left_out)}. To bring them back, run: {_BRING_BACK}")
     if absent.unrelated:
-        report.lines.append(warning(f"not joined, because they are in another swarm: {abridged(absent.unrelated)}"))
+        report.lines.append(say.warning(f"not joined, because they are in another swarm: {abridged(absent.unrelated)}"))
     lines, report.failures = joining.outcome(play)
     report.lines += [*lines, *parking.report_lines(play), *_stopped_lines(play), *silent_workers(play, swarm.nodes)]
     holds = hold_report(play)
@@ -80,10 +81,12 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
         report.failures += _missing_workers(play, workers, swarm.nodes, before)
     if absent.missing:
         report.failures.append(
-            f"The swarm works, but not all of its managers are back: {'; '.join(absent.missing)}. Repair or replace "
-            f"these hosts, and run the same command {_again(play)} to join them. Remove permanently lost hosts from the group "
-            f"{play.shared.swarm_managers_group}. If that group serves several swarms, name this swarm's own with "
-            "-e swarm_managers_group=GROUP."
+            say.text(
+                t"The swarm works, but not all of its managers are back: {say.join('; ', absent.missing)}. Repair or replace "
+                t"these hosts, and run the same command {_again(play)} to join them. Remove permanently lost hosts from the group "
+                t"{play.shared.swarm_managers_group}. If that group serves several swarms, name this swarm's own with "
+                t"-e swarm_managers_group=GROUP."
+            )
         )
     return report
 
@@ -99,7 +102,7 @@ def _stopped_lines(play: Play) -> list[str]:
     services = workloads.services if workloads else ()
     stopped = {service["ID"] for service in services if restored_point(service["Spec"])}
     return [
-        warning(
+        say.warning(
             f"service {service.name} stays stopped by an unfinished restore or move of data. "
             "To get the command that finishes it, run: ansible-playbook quorate.swarm.health"
         )
@@ -113,7 +116,7 @@ def silent_workers(play: Play, nodes: t.Sequence[Node]) -> list[str]:
     down = {place for node in nodes if node.state == "down" for place in node.places}
     ready = {place for node in nodes if node.state == "ready" for place in node.places}
     return [
-        warning(f"the worker {host} stays down: {info.why.rstrip('.')}. Run {_again(play)} when its host answers")
+        say.warning(f"the worker {host} stays down: {info.why.rstrip('.')}. Run {_again(play)} when its host answers")
         for host, info in play.latest("swarm_workers_group").items()
         if host in play.hosts and info.is_silent and info.aliases & down and info.aliases.isdisjoint(ready)
     ]
@@ -144,7 +147,7 @@ def _absent_managers(play: Play, nodes: t.Sequence[Node], before: Baseline, lost
         elif host in excused:
             absent.left_out.append(host)
         else:
-            absent.missing.append(f"{host}: {reason}")
+            absent.missing.append(say.text(t"{host}: {reason}"))
     return absent
 
 
@@ -192,6 +195,10 @@ def _missing_workers(play: Play, plan: WorkersPlan, nodes: t.Sequence[Node], bef
             causes[host] = f"{other_swarm.describe(host, info)}. {other_swarm.way_out(host, info)}"
         if info.node_id in gone and host not in plan.joining:
             causes.setdefault(
-                host, f"it has lost its connection to the managers. To find the cause: {CHECK_HEALTH.command}"
+                host, say.text(t"it has lost its connection to the managers. To find the cause: {CHECK_HEALTH.command}")
             )
-    return [f"The swarm works, but the worker {host} is not back: {cause}." for host, cause in causes.items() if cause]
+    return [
+        say.text(t"The swarm works, but the worker {host} is not back: {cause}.")
+        for host, cause in causes.items()
+        if cause
+    ]

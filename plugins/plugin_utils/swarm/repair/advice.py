@@ -8,12 +8,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.results.backup_info import RaftMemberInfo
 from ....module_utils.results.manifest import Manifest
 from ....module_utils.results.repair import LogEnd, RepairResult
 from ....module_utils.workloads.workload import Workloads
-from ....module_utils.yaml_text import as_options
 from ...framework.planning.host_info import HostInfo, HostInfos
 from .choice import BeyondRepair, Diagnoses, RepairChoice, choose, swarm_of
 from .rescue import second_hosts, without_second_host
@@ -66,26 +66,30 @@ def remedy_for(host: str, infos: HostInfos, diagnoses: Diagnoses, archives: t.It
     except BeyondRepair as error:
         archive = newest_of(archives, cluster_id)
         if archive:
-            restore = f"Restore the backup of {archive.manifest.created}: {archive.command(host)}"
+            restore = say.text(t"Restore the backup of {archive.manifest.created}: {archive.command(host)}")
         else:
-            restore = f"No archive was found. If you have a copy elsewhere, run: {restore_command(host, 'FILE')}"
-        return f"It cannot be repaired ({error.cause}). {restore}"
+            restore = say.text(
+                t"No archive was found. If you have a copy elsewhere, run: {restore_command(host, 'FILE')}"
+            )
+        return say.text(t"It cannot be repaired ({error.cause}). {restore}")
     except Refused as error:
         return (
-            f"{error.cause}. {error.remedy}" if found.obstacle != "unlock_key" else f"{error.remedy}, and run: {REPAIR}"
+            say.text(t"{error.cause}. {error.remedy}")
+            if found.obstacle != "unlock_key"
+            else f"{error.remedy}, and run: {REPAIR}"
         )
 
 
 def restore_command(host: str, archive: str, archive_on: str = "") -> str:
-    source = f" {as_options({'swarm_archive_on': archive_on})}" if archive_on else ""
-    return (
-        f"ansible-playbook quorate.swarm.restore {as_options({'restore_host': host, 'swarm_archive': archive})}{source} "
-        "-e restore_replace_state=true"
+    source = say.text(t" {say.options({'swarm_archive_on': archive_on})}") if archive_on else ""
+    return say.text(
+        t"ansible-playbook quorate.swarm.restore {say.options({'restore_host': host, 'swarm_archive': archive})}{source} "
+        t"-e restore_replace_state=true"
     )
 
 
 def move_command(host: str) -> str:
-    return f"ansible-playbook quorate.swarm.move_manager {as_options({'move_manager_hosts': host})}"
+    return say.text(t"ansible-playbook quorate.swarm.move_manager {say.options({'move_manager_hosts': host})}")
 
 
 def _command(choice: RepairChoice, infos: HostInfos, diagnoses: Diagnoses) -> str:
@@ -102,7 +106,7 @@ def _command(choice: RepairChoice, infos: HostInfos, diagnoses: Diagnoses) -> st
     if choice.force and (silent := _silent_managers(infos, diagnoses[choice.alone])):
         return (
             f"Bring {', '.join(silent)} back, and run: {REPAIR}. "
-            f"For managers that are gone for good, add {as_options({'repair_lost_managers': ','.join(silent)})}"
+            f"For managers that are gone for good, add {say.options({'repair_lost_managers': ','.join(silent)})}"
         )
     if loss is not None and (loss.entries or loss.may_be_more):
         return f"A repair may lose changes. To list them, run: {REPAIR}"

@@ -8,12 +8,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.quorum import majority
 from ....module_utils.errors import Refused
 from ....module_utils.results.repair import RepairResult
 from ...framework.planning.host_info import HostInfos
 from ...framework.planning.swarms import api_host
-from ...framework.runtime.ad_hoc import module_command
 
 Diagnoses = t.Mapping[str, RepairResult]
 
@@ -157,10 +157,10 @@ def _choose_for_worker(choice: RepairChoice, infos: HostInfos, host: str, found:
     if not found.refusal and not is_removed:
         choice.workers.append(host)
     elif nodes and found.node_id in nodes and nodes[found.node_id].state == "ready":
-        hold = module_command(choice.through, "swarm_hold", f"node={found.node_id}")
-        remedy = (
-            f"Keep its tasks with their data: {hold}. Then run 'docker swarm leave' on {host}. "
-            "Wait until the swarm lists that node as down, and join it again: ansible-playbook quorate.swarm.bring_nodes_back"
+        hold = say.module(choice.through, "swarm_hold", f"node={found.node_id}")
+        remedy = say.text(
+            t"Keep its tasks with their data: {hold}. Then run 'docker swarm leave' on {host}. "
+            t"Wait until the swarm lists that node as down, and join it again: ansible-playbook quorate.swarm.bring_nodes_back"
         )
         raise Refused(ATTEMPTED, f"{host} still works, but {found.refusal}", remedy)
     else:

@@ -27,6 +27,7 @@ from ansible_collections.quorate.swarm.plugins.action import (
     swarm_data_move,
     swarm_info,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls import module_action
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrowed_call import EscrowedCall
@@ -176,17 +177,26 @@ def test_shared_options_list_exactly_the_modules_that_have_them() -> None:
 
 
 def test_a_failure_names_what_the_operator_types() -> None:
-    said = "Set replace_state or allow_other_cluster, and look at unlock_keys; restore_move_address"
+    options = map(say.option, ("replace_state", "allow_other_cluster", "unlock_keys"))
+    said = say.text("Set {} or {}, and look at {}; move_address", *options)
     plugin = Runner("swarm_restore", {}, lambda options: {"failed": True, "msg": said})
-    assert plugin.run(task_vars={})["msg"] == said
+    assert plugin.run(task_vars={}) == {"failed": True, "msg": said}
     plugin._task._role = SimpleNamespace(_role_name="restore", _role_collection="quorate.swarm")
     assert plugin.run(task_vars={})["msg"] == (
-        "Set restore_replace_state or restore_allow_other_cluster, and look at swarm_unlock_keys; restore_move_address"
+        "Set restore_replace_state or restore_allow_other_cluster, and look at swarm_unlock_keys; move_address"
     )
-    plugin = Runner("swarm_restore", {}, lambda options: {"failed": True, "msg": "Set move_address to move it"})
+    plugin = Runner(
+        "swarm_restore",
+        {},
+        lambda options: {"failed": True, "msg": say.capitalized(say.switch("move_address")) + " to move it"},
+    )
     plugin._task._role = SimpleNamespace(_role_name="restore", _role_collection="quorate.swarm")
     assert plugin.run(task_vars={})["msg"] == "Add -e restore_move_address=true to move it"
-    plugin = Runner("swarm_node", {}, lambda options: {"failed": True, "msg": "give wait_timeout more seconds"})
+    plugin = Runner(
+        "swarm_node",
+        {},
+        lambda options: {"failed": True, "msg": say.text("give {} more seconds", say.option("wait_timeout"))},
+    )
     plugin._task._role = SimpleNamespace(_role_name="swarm", _role_collection="quorate.swarm")
     assert plugin.run(task_vars={})["msg"] == "give swarm_wait_timeout more seconds"
 

@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
+from .....module_utils import say
 from .....module_utils.archive.manifest import ENCRYPTED, cluster_of_name, time_of_name
 from .....module_utils.errors import BadArchive
 from .....module_utils.listing import abridged
 from .....module_utils.moment import moment
 from .....module_utils.results.backup_info import ArchiveInfo
-from .....module_utils.yaml_text import as_options
 from ....framework.planning.plan import Play
 from ....swarm.health.finding import Finding, Findings
 from ....swarm.repair.advice import newest_of
@@ -45,9 +45,9 @@ def check_replaced_swarm(context: Context) -> Findings:
         f"this swarm was created at {created}, and before that {host} was a manager of swarm "
         f"{former.manifest.cluster.id}, whose newest archive is {former.path} on {former.host}"
     )
-    remedy = (
-        "If the new swarm is intended, back it up. Otherwise, to see the plan for restoring the earlier one, run: "
-        f"{former.command(host)} -e restore_allow_other_cluster=true"
+    remedy = say.text(
+        t"If the new swarm is intended, back it up. Otherwise, to see the plan for restoring the earlier one, run: "
+        t"{former.command(host)} -e restore_allow_other_cluster=true"
     )
     is_adopted = newest_archive(context.archives, context.play.now) is not None
     yield Finding("swarm_replaced", "info" if is_adopted else "warning", what, host, remedy=remedy)
@@ -60,10 +60,10 @@ def check_workers(context: Context) -> Findings:
         archives = info.facts.held_state.archives if info.facts.held_state else []
         if archives and (info.node_id in workers or (not context.nodes and info.state == "worker")):
             what = f"this worker has archives with the swarm's secrets: {abridged([archive.path for archive in archives], 3)}"
-            options = as_options({"remove_node_node": host, "remove_node_archives_only": "true"})
-            remedy = (
-                f"If it was a manager, move them to a manager: ansible-playbook quorate.swarm.remove_node {options}. "
-                "Otherwise delete them"
+            options = say.options({"remove_node_node": host, "remove_node_archives_only": "true"})
+            remedy = say.text(
+                t"If it was a manager, move them to a manager: ansible-playbook quorate.swarm.remove_node {options}. "
+                t"Otherwise delete them"
             )
             yield Finding("archives_on_worker", "error", what, host, remedy=remedy)
 

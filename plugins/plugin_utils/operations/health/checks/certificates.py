@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from .....module_utils import say
 from .....module_utils.moment import days_since, has_expired, moment
 from ....swarm.health.finding import Finding, Findings
 from ....swarm.repair.advice import EXTEND_ROOT_CA, REPAIR
@@ -61,7 +62,7 @@ def check_root_rotation(context: Context) -> Findings:
         what = (
             f"a root CA rotation cannot finish while this node is {node.state}, and the old CA stays valid until then"
         )
-        remedy = f"Bring the node back. {removal_advice(context, node)}"
+        remedy = say.text(t"Bring the node back. {removal_advice(context, node)}")
         yield Finding("root_rotation_blocked", "warning", what, context.name_of(node), remedy=remedy)
     if not down:
         remedy = "Wait until all nodes have new certificates"

@@ -13,10 +13,10 @@ import collections
 import shlex
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.address import host_of
 from .....module_utils.engine.model import Node
 from ....framework.planning.host_info import HostInfo
-from ....framework.runtime.ad_hoc import ad_hoc_command
 from ....swarm.applications.observation import Observation
 from ....swarm.health.finding import Finding, Findings
 from ....swarm.nodes.manager_addresses import addresses_of
@@ -92,8 +92,8 @@ def copy_remedy(seen: Observation, hosts: t.Sequence[str]) -> str:
         unit = seen.play.for_host(host).shared.swarm_engine_service or "docker"
         path = infos[host].state_directory.path
         for argv in (["systemctl", "stop", f"{unit}.socket", f"{unit}.service"], ["mv", "-T", path, f"{path}.cloned"]):
-            commands.append(ad_hoc_command(host, shlex.join(argv)))
-    return (
-        f"Only {owners[0]} has the node's advertised address {address}, so the copy is {', '.join(copies)}. Stop the copy's "
-        f"engine, and move its state directory away. Its volumes stay, and may have newer writes: {' && '.join(commands)}"
+            commands.append(say.ad_hoc(host, shlex.join(argv)))
+    return say.text(
+        t"Only {owners[0]} has the node's advertised address {address}, so the copy is {', '.join(copies)}. Stop the copy's "
+        t"engine, and move its state directory away. Its volumes stay, and may have newer writes: {say.join(' && ', commands)}"
     )

@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
+from .....module_utils import say
 from .....module_utils.engine import quorum
-from .....module_utils.yaml_text import as_options
 from ....framework.planning.host_info import HostInfos
 from ....framework.planning.swarms import identity_reasons
-from ....framework.runtime.ad_hoc import module_command
 from ....swarm.health.finding import Finding, Findings, from_reasons
 from ....swarm.repair.advice import RECOVER_QUORUM
 from ..blocked_links import cut_off_hosts
@@ -59,15 +58,15 @@ def _quorum_remedy(context: Context, managers: HostInfos) -> str:
         steps.append("fix cluster_port_blocked")
     stopped = ",".join(host for host, info in intact.items() if info.state == "daemon_down")
     if stopped:
-        steps.append(f"start the engines: {module_command(stopped, 'swarm_engine', 'state=started')}")
+        steps.append(say.text(t"start the engines: {say.module(stopped, 'swarm_engine', 'state=started')}"))
     sealed = [info.state for info in intact.values() if info.state == "locked" or info.state_directory.key == "sealed"]
     if {"locked", "daemon_down"}.intersection(sealed):
         steps.append(f"unlock the locked managers: {UNLOCK}")
-    remedy = ". Then ".join(steps) or "bring the other managers back"
+    remedy = say.join(". Then ", steps) or "bring the other managers back"
     remedy = remedy[0].upper() + remedy[1:]
     if broken or is_cut or all(len(info.state_directory.managers) == 1 for info in intact.values()):
         return remedy
-    return f"{remedy}. If too few are left, print the plan of a recovery: {RECOVER_QUORUM}"
+    return say.text(t"{remedy}. If too few are left, print the plan of a recovery: {RECOVER_QUORUM}")
 
 
 def check_fault_tolerance(context: Context) -> Findings:
@@ -90,7 +89,7 @@ def check_fault_tolerance(context: Context) -> Findings:
         elif health.can_lose < health.reachable - health.majority:
             remedy = "A reachable manager may be unable to vote. Fix the other findings about managers and their ports"
         elif health.reachable == health.managers:
-            remedy += f". To accept the risk, add {as_options({'health_fault_tolerance': health.can_lose})}"
+            remedy += say.text(t". To accept the risk, add {say.options({'health_fault_tolerance': health.can_lose})}")
         yield Finding(reason.code, "error", reason.message, remedy=remedy)
 
 

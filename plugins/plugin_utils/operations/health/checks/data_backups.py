@@ -8,9 +8,9 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.listing import abridged
 from .....module_utils.moment import moment
-from .....module_utils.yaml_text import as_options
 from ....framework.planning.accepted_findings import AcceptedFindings
 from ....stores.points.backup.ledger import MissingData
 from ....stores.points.point.contents import describe
@@ -102,9 +102,9 @@ def check_copies(backups: SwarmBackups) -> Findings:
         if copy.flaw is not Flaw.STAND_IN:
             continue
         what = f"the copy of {point.describe(copy)} in recovery point {point.id} is suspect: {copy.suspect}"
-        remedy = (
-            "A restore takes the last dump. Repair the service or its data, and back it up. To prefer the "
-            f"files: ansible-playbook quorate.swarm.backup_data {as_options({'backup_data_give_up': copy.selector})}"
+        remedy = say.text(
+            t"A restore takes the last dump. Repair the service or its data, and back it up. To prefer the "
+            t"files: ansible-playbook quorate.swarm.backup_data {say.options({'backup_data_give_up': copy.selector})}"
         )
         subject = min((use.service for use in copy.uses if not use.read_only), default=copy.source)
         yield Finding("data_copy_suspect", "warning", what, subject, remedy=remedy)
@@ -151,9 +151,9 @@ def check_lost(lost: t.Iterable[MissingData]) -> Findings:
         by_service[gap.service.name].append(gap)
     for name, gaps in sorted(by_service.items()):
         selector = f"service/{name}"
-        remedy = (
-            f"Restore it: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': selector})}. "
-            f"Or give up all missing data of the service: ansible-playbook quorate.swarm.backup_data {as_options({'backup_data_give_up': selector})}"
+        remedy = say.text(
+            t"Restore it: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': selector})}. "
+            t"Or give up all missing data of the service: ansible-playbook quorate.swarm.backup_data {say.options({'backup_data_give_up': selector})}"
         )
         if removed := [gap for gap in gaps if gap.removed_host]:
             remedy = removed[0].rejoin_advice

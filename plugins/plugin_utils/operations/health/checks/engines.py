@@ -8,8 +8,8 @@ from __future__ import annotations
 import collections
 import shlex
 
+from .....module_utils import say
 from .....module_utils.engine.releases import defects_of
-from ....framework.runtime.ad_hoc import ad_hoc_command, module_command
 from ....swarm.applications.observation import Observation
 from ....swarm.health.finding import Finding, Findings
 from ..context import Context
@@ -24,7 +24,9 @@ def check_stopped_containers(context: Context) -> Findings:
     for host, info in sorted(context.swarm.infos.items()):
         if info.facts.stopped_containers:
             what = f"an operation has left standalone containers stopped: {', '.join(info.facts.stopped_containers)}"
-            remedy = f"Once the node is unlocked and active, run: {module_command(host, 'swarm_engine', 'state=ready')}"
+            remedy = say.text(
+                t"Once the node is unlocked and active, run: {say.module(host, 'swarm_engine', 'state=ready')}"
+            )
             yield Finding("containers_left_stopped", "warning", what, host, remedy=remedy)
 
 
@@ -37,8 +39,8 @@ def check_unattached_containers(context: Context) -> Findings:
             what = (
                 f"standalone containers on overlay networks have not started, and Docker does not try again ({quoted})"
             )
-            start = ad_hoc_command(host, shlex.join(["docker", "start", *names]))
-            remedy = f"Once the node is ready and active, run: {start}"
+            start = say.ad_hoc(host, shlex.join(["docker", "start", *names]))
+            remedy = say.text(t"Once the node is ready and active, run: {start}")
             yield Finding("container_not_attached", "warning", what, host, remedy=remedy)
 
 
@@ -47,7 +49,7 @@ def check_enabled(seen: Observation) -> Findings:
         if info.facts.symptoms and info.facts.symptoms.engine_disabled:
             unit = f"{seen.play.for_host(host).shared.swarm_engine_service or 'docker'}.service"
             what = f"{unit} is disabled, so the node stays down after a reboot"
-            remedy = "Enable it: " + ad_hoc_command(host, f"systemctl enable {unit}")
+            remedy = "Enable it: " + say.ad_hoc(host, f"systemctl enable {unit}")
             yield Finding("engine_disabled", "warning", what, host, remedy=remedy)
 
 

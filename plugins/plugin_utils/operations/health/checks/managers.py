@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from .....module_utils import say
 from .....module_utils.engine import quorum
 from .....module_utils.engine.model import Node
 from .....module_utils.listing import counted
@@ -34,7 +35,9 @@ def check_stale(context: Context) -> Findings:
         )
         host = former_host(context, node)
         if host and host == context.hosts.get(voter.id):
-            remedy = f"Remove it, and pass its labels and availability on to the new node: {rejoin_command(host)}"
+            remedy = say.text(
+                t"Remove it, and pass its labels and availability on to the new node: {rejoin_command(host)}"
+            )
         else:
             remedy = removal_advice(context, node, "Remove it")
         yield Finding("stale_manager", "error", what, node.name, remedy=remedy)
@@ -69,12 +72,12 @@ def check_reachable(context: Context) -> Findings:
         remedy = context.fix_first(node) or _unreachable_remedy(context, node)
         if info is None and (host := former_host(context, node)):
             state = f"its host {host} left the swarm without a demotion, or was reinstalled"
-            remedy = f"Replace the entry, and make {host} a manager again: {rejoin_command(host)}"
+            remedy = say.text(t"Replace the entry, and make {host} a manager again: {rejoin_command(host)}")
         elif info is None and (host := _host_in_other_swarm(context, node)):
             elsewhere = context.troubles.infos[host]
             state = f"its host {other_swarm.describe(host, elsewhere)}"
             remedy = f"{other_swarm.way_out(host, elsewhere)}. Then make it a manager again: {rejoin_command(host)}"
-        what = f"the swarm cannot reach this manager ({state})"
+        what = say.text(t"the swarm cannot reach this manager ({state})")
         yield Finding("manager_unreachable", "error", what, context.name_of(node), remedy=remedy)
 
 
@@ -87,8 +90,8 @@ def _unreachable_remedy(context: Context, node: Node) -> str:
         "daemon_down": f"Start its engine: {_RESTART}",
     }.get(info.state if info else None, "Check that it can reach the other managers on TCP port 2377")
     if info is None or info.is_silent:  # only the host itself can leave and join
-        return f"{first}. {removal_advice(context, node)}"
-    return f"{first}. If it is broken for good, let it join again: {rejoin_command(context.hosts[node.id])}"
+        return say.text(t"{first}. {removal_advice(context, node)}")
+    return say.text(t"{first}. If it is broken for good, let it join again: {rejoin_command(context.hosts[node.id])}")
 
 
 def check_locked(context: Context) -> Findings:
@@ -158,7 +161,11 @@ def check_addresses(context: Context) -> Findings:
                 yield from from_reasons([reason], "warning", host)
             else:
                 yield Finding(
-                    reason.code, "error", reason.message, host, remedy=f"{reason.remedy}: {move_command(host)}"
+                    reason.code,
+                    "error",
+                    reason.message,
+                    host,
+                    remedy=say.text(t"{reason.remedy}: {move_command(host)}"),
                 )
 
 

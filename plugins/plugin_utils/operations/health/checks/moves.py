@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import shlex
 
+from .....module_utils import say
 from .....module_utils.errors import Refused
 from .....module_utils.workloads.move_record import FINISH_MOVE, HOME, MOVE, is_being_moved
 from .....module_utils.workloads.overrides.registry import overrides_of
-from .....module_utils.yaml_text import as_options
 from ....framework.planning.swarm_workloads import unfinished_move
 from ....swarm.applications.data_advice import DataService
 from ....swarm.health.finding import Finding, Findings
@@ -38,7 +38,7 @@ def check_unfinished_move(context: Context) -> Findings:
         if is_being_moved(service["Spec"]) and service["ID"] not in recorded:
             name = service["Spec"]["Name"]
             what = "a move has stopped the service, and was given up"
-            remedy = f"Restore its data: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': f'service/{name}'})}"
+            remedy = f"Restore its data: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': f'service/{name}'})}"
             yield Finding("data_move_unfinished", "error", what, name, remedy=remedy)
 
 

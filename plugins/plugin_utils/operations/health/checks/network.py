@@ -10,10 +10,10 @@ import dataclasses
 import ipaddress
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.host.network.own_addresses import is_ip_address
 from .....module_utils.listing import abridged
 from .....module_utils.results.info import CLUSTER, GOSSIP, OVERLAY
-from ....framework.runtime.ad_hoc import ad_hoc_command
 from ....swarm.applications import network
 from ....swarm.applications.data_advice import BRING_NODES_BACK
 from ....swarm.applications.network_remedies import IN_FIREWALLS, renew_endpoints
@@ -147,7 +147,7 @@ def _link_remedy(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | 
         return remedy
     remedy = _opening(seen, links, culprit)
     if links[0].purpose == OVERLAY and culprit and culprit.host:  # a lost ping does not prove a closed port
-        remedy += f". If no firewall is in the way, {renew_endpoints(seen, culprit.host)}"
+        remedy += say.text(t". If no firewall is in the way, {renew_endpoints(seen, culprit.host)}")
     return remedy
 
 
@@ -176,8 +176,8 @@ def check_forwarding(seen: Observation) -> Findings:
     for host, info in sorted(seen.swarm.infos.items()):
         if info.facts.symptoms and info.facts.symptoms.ip_forward is False:
             what = "net.ipv4.ip_forward is 0, so its containers reach no other host, and published ports may be dead"
-            command = ad_hoc_command(host, "sysctl -w net.ipv4.ip_forward=1")
-            remedy = f"Correct the setting in /etc/sysctl.conf or /etc/sysctl.d, and run: {command}"
+            command = say.ad_hoc(host, "sysctl -w net.ipv4.ip_forward=1")
+            remedy = say.text(t"Correct the setting in /etc/sysctl.conf or /etc/sysctl.d, and run: {command}")
             yield Finding("forwarding_off", "warning", what, host, remedy=remedy)
 
 

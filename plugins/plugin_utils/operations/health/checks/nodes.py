@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.model import Node
 from .....module_utils.workloads.node_map import Machine, Match
-from ....framework.runtime.ad_hoc import module_command
 from ....swarm.applications.data_advice import BRING_NODES_BACK
 from ....swarm.health.finding import Finding, Findings
 from ....swarm.repair.advice import CHECK_MOUNT
@@ -60,7 +60,9 @@ def check_states(context: Context) -> Findings:
             remedy = f"Drain the managers: ansible-playbook quorate.swarm.drain_managers{context.limit}"
             yield Finding("manager_runs_tasks", "warning", what, name, remedy=remedy)
         if node.state == "unknown" and (node.is_reachable or not node.manager):  # otherwise it is manager_unreachable
-            remedy = f"Check that its engine is running and can reach the managers. {removal_advice(context, node)}"
+            remedy = say.text(
+                t"Check that its engine is running and can reach the managers. {removal_advice(context, node)}"
+            )
             yield Finding("node_unknown", "warning", "the node is in state unknown", name, remedy=remedy)
         if node.state in ("down", "disconnected") and not node.manager:
             is_replaced = any(other.node_id != node.id and other.matches(node, Match.HOSTNAME) for other in live)
@@ -85,17 +87,17 @@ def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Co
     elif info and info.state == "worker" and info.facts.symptoms and info.facts.symptoms.engine_disabled:
         remedy = "This run may have just started its engine through the socket. Fix engine_disabled, and check again"
     elif info and info.state == "worker":
-        restart = module_command(context.name_of(node), "swarm_engine", "state=restarted")
+        restart = say.module(context.name_of(node), "swarm_engine", "state=restarted")
         remedy = f"Its engine is running. If it can reach the managers on TCP port 2377, restart it: {restart}"
     elif info and info.state == "daemon_down":
-        remedy = f"Start its engine: {module_command(context.name_of(node), 'swarm_engine', 'state=started')}"
+        remedy = say.text(t"Start its engine: {say.module(context.name_of(node), 'swarm_engine', 'state=started')}")
     elif info is None and (host := former_host(context, node)):
-        remedy = (
-            f"Its host {host} has left the swarm. {CHECK_MOUNT}. To join it again: {BRING_NODES_BACK}. "
-            f"{removal_advice(context, node)}"
+        remedy = say.text(
+            t"Its host {host} has left the swarm. {CHECK_MOUNT}. To join it again: {BRING_NODES_BACK}. "
+            t"{removal_advice(context, node)}"
         )
     else:
-        remedy = f"Start its engine. {removal_advice(context, node)}"
+        remedy = say.text(t"Start its engine. {removal_advice(context, node)}")
     return Finding("node_down", "warning", what, node.name, remedy=remedy)
 
 

@@ -9,6 +9,7 @@ import collections
 import shlex
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.engine.model import replicas_of
 from .....module_utils.engine.services.placement import constraints_of
@@ -23,8 +24,6 @@ from .....module_utils.workloads.overrides.restoring_label import RESTORING, res
 from .....module_utils.workloads.overrides.scaled_label import SCALED, scaled_back
 from .....module_utils.workloads.overrides.spec_edits import exclusions
 from .....module_utils.workloads.overrides.unstarted_label import UNSTARTED
-from .....module_utils.yaml_text import as_options
-from ....framework.runtime.ad_hoc import module_command
 from ....stores.points.backup.service_commands import send_back_command
 from ....stores.points.choice.kept_choice import IMAGE_ONLY, recorded_choice
 from ....stores.points.restore.undoing import CANCEL, options_to_finish
@@ -60,9 +59,9 @@ def _guarded_volumes(context: Context) -> Findings:
         if storage.guarded:
             what = f"these volumes cannot be mounted until a restore brings their data: {', '.join(storage.guarded)}"
             data = ",".join(f"volume/{name}" for name in storage.guarded)
-            remedy = (
-                "Unless the restore is still running, run it again, or run: ansible-playbook quorate.swarm.restore_data "
-                f"{as_options({'restore_data': data})}. To give up that data: {CANCEL}"
+            remedy = say.text(
+                t"Unless the restore is still running, run it again, or run: ansible-playbook quorate.swarm.restore_data "
+                t"{say.options({'restore_data': data})}. To give up that data: {CANCEL}"
             )
             yield Finding(*_OWN_IDS[RESTORING], what, host, remedy=remedy)
 
@@ -97,8 +96,8 @@ def _holds(context: Context) -> Findings:
     for node_id, holds in sorted(by_node.items()):
         since = min(hold.since for hold in holds.values())
         what = f"an operation has held tasks on this node since {since} ({', '.join(sorted(holds))})"
-        release = module_command(context.swarm.host or "MANAGER", "swarm_hold", f"node={node_id} state=absent")
-        remedy = f"If that operation was interrupted, run it again, or bring the node back and run: {release}"
+        release = say.module(context.swarm.host or "MANAGER", "swarm_hold", f"node={node_id} state=absent")
+        remedy = say.text(t"If that operation was interrupted, run it again, or bring the node back and run: {release}")
         if any(hold.move for hold in holds.values()):
             remedy = f"A move of data needs the hold. Unless it is still running: {FINISH_MOVE}"
         yield Finding(*_OWN_IDS[HOLD], what, context.workloads.hostname(node_id), remedy=remedy)
@@ -111,19 +110,21 @@ def _parked(spec: Json) -> tuple[str, str]:
 
 def _describe_placement(spec: Json) -> tuple[str, str]:
     what = "a run has begun to place its tasks, so the service is confined to some nodes and may lack replicas"
-    return what, f"If that run was interrupted, run it again, or run: {send_back_command(spec['Name'])}"
+    return what, say.text(t"If that run was interrupted, run it again, or run: {send_back_command(spec['Name'])}")
 
 
 def _describe_restore(spec: Json) -> tuple[str, str]:
     what = "restore_data has stopped the service and has not finished, so its data may be half restored"
     kind = "image" if recorded_choice(spec) == IMAGE_ONLY else "service"
     in_place = options_to_finish(spec)
-    options = in_place or as_options({"restore_data": f"{kind}/{spec['Name']}"})
-    options += f" {as_options({'swarm_recovery_point': restored_point(spec)})}"
+    options = in_place or say.options({"restore_data": f"{kind}/{spec['Name']}"})
+    options += say.text(t" {say.options({'swarm_recovery_point': restored_point(spec)})}")
     cancel = "Or, unless overwriting has begun, cancel it" if in_place else "Or cancel it"
     return what, (
-        f"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}. "
-        f"{cancel}: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
+        say.text(
+            t"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}. "
+            t"{cancel}: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
+        )
     )
 
 
@@ -149,11 +150,13 @@ def _undo_remedy(spec: Json, label: str, options: t.Sequence[str]) -> str:
 
 
 def _unstarted(spec: Json) -> tuple[str, str]:
-    command = (
-        f"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE {as_options({'replay_only': f'service/{spec["Name"]}'})} "
-        "-e replay_start=true"
+    command = say.text(
+        t"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE {say.options({'replay_only': f'service/{spec["Name"]}'})} "
+        t"-e replay_start=true"
     )
-    return "replay has created the service, and has not started it", f"Once its data is in place, run: {command}"
+    return "replay has created the service, and has not started it", say.text(
+        t"Once its data is in place, run: {command}"
+    )
 
 
 #: For each label but that of holds, what is wrong with a service that has it, and the remedy.

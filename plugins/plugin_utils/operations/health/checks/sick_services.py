@@ -9,13 +9,13 @@ import collections
 import shlex
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.placement import ENDED
 from .....module_utils.engine.services.running_tasks import update_state
 from .....module_utils.engine.services.storage import writes_to_storage
 from .....module_utils.listing import abridged, counted
 from .....module_utils.moment import seconds_of
 from .....module_utils.results.info import Crash
-from ....framework.runtime.ad_hoc import ad_hoc_command
 from ....swarm.applications.observation import Observation
 from ....swarm.health.finding import Finding, Findings
 
@@ -37,8 +37,8 @@ def check_revived_containers(seen: Observation) -> Findings:
                 service = seen.specs[task.service_id]["Name"]
                 container = f"{service}.{task.slot or task.node_id}.{task.id}"
                 what = f"the container of an ended task runs on {host}, and may write to the same data as its successor"
-                stop = ad_hoc_command(host, shlex.join(["docker", "stop", container]))
-                remedy = f"Find out what has started it again. Stop the container: {stop}"
+                stop = say.ad_hoc(host, shlex.join(["docker", "stop", container]))
+                remedy = say.text(t"Find out what has started it again. Stop the container: {stop}")
                 yield Finding("ended_task_running", "error", what, service, remedy=remedy)
 
 

@@ -12,10 +12,10 @@ import typing as t
 
 from ansible.release import __version__ as ansible_version
 
+from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.host.id_ranges import NOT_REMAPPED, setup_for
 from .....module_utils.version import COLLECTION_VERSION
-from .....module_utils.yaml_text import as_options
 from ....framework.output.plan_display import printable
 from ....framework.planning.decoding import decode
 from ....framework.settings.resolver import Settings
@@ -78,7 +78,7 @@ class _SheetPage:
             parts.append(self._by_hand())
         if readiness:
             parts.append(_readiness_part(readiness))
-        text = "\n\n".join("\n".join(map(printable, lines)) for lines in parts)
+        text = say.join("\n\n", (say.join("\n", map(printable, lines)) for lines in parts))
         return re.sub("[\u2028\u2029]", " ", text) + "\n"  # line breaks for YAML
 
     def _head(self) -> t.Iterator[str]:
@@ -155,9 +155,9 @@ class _SheetPage:
         vault = " -e @secrets.yml --ask-vault-pass" if self._has_vault else ""
         yield "export ANSIBLE_STDOUT_CALLBACK=quorate.swarm.summary"
         yield f'play() {{ ansible-playbook -i inventory.yml{vault} "$@"; }}'
-        lost = as_options({"restore_lost_managers": ",".join(node.address for node in self._managers)})
+        lost = say.options({"restore_lost_managers": ",".join(node.address for node in self._managers)})
         yield 'restore() { play quorate.swarm.restore "$@" -e restore_move_address=true \\'
-        yield f"  {lost}; }}"
+        yield say.text(t"  {lost}; }}")
         yield "play quorate.swarm.prepare  # if restic is too old, add -e prepare_restic=official"
         sources = list(self._archive_sources())
         if self._site.repositories:
@@ -167,10 +167,10 @@ class _SheetPage:
             yield "# latest takes the newest good copy of each volume, also from incomplete points. Read the plan's warnings."
             sources.insert(0, "-e swarm_recovery_point=latest")
         for source in sources[:1]:
-            yield f"restore {source}"
-            yield f"# If the plan is right: restore {source} -e restore_confirmed=true"
+            yield say.text(t"restore {source}")
+            yield say.text(t"# If the plan is right: restore {source} -e restore_confirmed=true")
         for source in sources[1:]:
-            yield from _comment(f"Or, without volume data: restore {source}")
+            yield from _comment(say.text(t"Or, without volume data: restore {source}"))
         yield "# 5. Set up the escrow, the backups and their schedule again: docs/runbooks/controller_lost.md"
 
     def _by_hand(self) -> t.Iterator[str]:
@@ -186,4 +186,4 @@ class _SheetPage:
             return reading["swarm_archive_on"] == "localhost" and "swarm_backup_directory" in reading
 
         for reading in sorted(self._site.archives, key=is_on_controller):
-            yield as_options({"swarm_archive": "latest", **reading})
+            yield say.options({"swarm_archive": "latest", **reading})

@@ -21,6 +21,7 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.host.disk import replace_file, sync_directory
 from .....module_utils.parsing.json_documents import REPLY_SIZE, BadJson, OversizedJson, load_json
 from .damaged_files import INDEX, KEYS, LOCKS, PACKS, SNAPSHOTS, files_of
@@ -124,7 +125,7 @@ class RestFiles:
             try:
                 entries = load_json(answer, ([({"name": str}, str)], None), "the listing", REPLY_SIZE) or ()
             except (http.client.HTTPException, BadJson, OversizedJson) as error:
-                raise OSError(f"the storage sent no listing: {error}") from error
+                raise OSError(say.text(t"the storage sent no listing: {error}")) from error
         return dict(
             (entry["name"], entry.get("size", 0)) if isinstance(entry, dict) else (entry, 0) for entry in entries
         )

@@ -19,6 +19,7 @@ import shlex
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.archive.retention import KEEP, keep_rules
 from .....module_utils.data.store.repository import OWN_VARIABLES, REPOSITORY_OPTIONS
 from .....module_utils.data.store.repository_labels import label_of
@@ -41,7 +42,6 @@ from .....module_utils.restic.restic_program import (
     ResticProgram,
     bandwidth_options,
 )
-from .....module_utils.yaml_text import as_options
 from ....framework.settings.backup_password import (
     FORMER_PASSWORDS,
     PASSWORD,
@@ -291,7 +291,7 @@ class Repository:
         options = {"remove_points_ids": ",".join(sorted(point_ids)), "swarm_archive_cluster_id": cluster_id}
         if self.is_copy:
             options["swarm_data_use_copy"] = self.label
-        return f"ansible-playbook quorate.swarm.remove_points {as_options(options)}"
+        return say.text(t"ansible-playbook quorate.swarm.remove_points {say.options(options)}")
 
     def with_cache(self, directory: Path | str) -> Repository:
         """The same repository, for restic on the controller with another cache. It is not for node_options()."""

@@ -9,11 +9,11 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.archive.sheet_file import STORED_SHEET, sheet_name, write_sheet
 from .....module_utils.errors import SwarmError
 from .....module_utils.parsing.destinations import public_address
 from .....module_utils.restic.restic_program import OPEN_TIMEOUT, masked
-from ....framework.planning.lines import warning
 from . import rclone_remote
 from .repository import POINTS, Repository
 
@@ -33,7 +33,7 @@ def place_sheet(repository: Repository, cluster_id: str, sheet: str) -> str:
         else:
             return f"Recovery sheet: {inside}"
     except (OSError, SwarmError) as error:
-        return warning(f"{name} could not be written ({error}). The current recovery sheet is {inside}")
+        return say.warning(f"{name} could not be written ({error}). The current recovery sheet is {inside}")
     return f"Recovery sheet: {public_address(repository.address(name))}"
 
 

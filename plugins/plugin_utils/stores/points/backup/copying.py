@@ -17,12 +17,12 @@ import tempfile
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.archive.retention import series_pruned_by
 from .....module_utils.data.volumes.progress import line_by_line
 from .....module_utils.errors import CopyFailed, SwarmError
 from .....module_utils.moment import is_past
 from .....module_utils.restic.restic_program import RepositoryInUse, ResticFailed, ResticProgram, secrets_in
-from ....framework.planning.lines import warning
 from ....framework.settings.persistence import require_persistent
 from ....framework.settings.resolver import Settings
 from ..access.relay import require_readable, run_relay
@@ -120,7 +120,7 @@ def update_copies(
 def _risks(main: Repository, copy: Repository) -> t.Iterator[str]:
     own = secrets_in(copy.location, copy.environment)
     if any(own & secrets_in(nodes.location, nodes.environment) for nodes in (main.nodes, copy.nodes) if nodes):
-        yield warning("the nodes are given the same credentials, so they may be able to delete it. Give it its own")
+        yield say.warning("the nodes are given the same credentials, so they may be able to delete it. Give it its own")
 
 
 @contextlib.contextmanager
@@ -153,7 +153,7 @@ class _Update:
         self._note_gaps()
         self._check_route()
         if self._damage:
-            self._outcome.lines.append(warning(self._damage.describe(self._target.repository)))
+            self._outcome.lines.append(say.warning(self._damage.describe(self._target.repository)))
             self._outcome.problems.append(SEE_REPORT)
         if self._source.sheet:
             line = place_sheet(self._target.repository, self._source.cluster_id, self._source.sheet)
@@ -356,7 +356,7 @@ class _Update:
         if self._listing.unreadable:
             skipped = ", ".join(self._listing.unreadable)
             self._outcome.lines.append(
-                warning(f"restic cannot read {skipped}, so it may lack older points or their data")
+                say.warning(f"restic cannot read {skipped}, so it may lack older points or their data")
             )
         stored = self._listing.snapshots.data
         lacking = [
@@ -377,7 +377,7 @@ class _Update:
                 self._target, self._listing, self._target.read(newest), newest, judgement, takes_all=self._takes_all
             )
         except RepositoryInUse as error:
-            self._outcome.lines.append(warning(f"retention is left to the next backup. {error}"))
+            self._outcome.lines.append(say.warning(f"retention is left to the next backup. {error}"))
             return
         self._outcome.removed = pruned.removed
         self._outcome.lines += pruned.lines

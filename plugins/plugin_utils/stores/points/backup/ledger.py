@@ -16,6 +16,7 @@ import dataclasses
 import functools
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.engine.services.activity import Activity
 from .....module_utils.engine.services.purpose import is_declared_job
@@ -24,7 +25,6 @@ from .....module_utils.workloads.data_location import Claims, Status
 from .....module_utils.workloads.move_record import HOME
 from .....module_utils.workloads.node_map import Machine, Match
 from .....module_utils.workloads.overrides.registry import OVERRIDES
-from .....module_utils.yaml_text import as_options
 from ..point.manifest import KnownData, Ledger, Point, Use, lineage_id
 from ..point.task_names import task_names
 from ..sources.network_storage import NETWORK_LINEAGE, network_lineage
@@ -93,11 +93,13 @@ class MissingData:
         if self.removed_host:
             remedy = self.rejoin_advice
         elif self.home:
-            remedy = f"Send it back: {send_back_command(self.service.name)}"
+            remedy = say.text(t"Send it back: {send_back_command(self.service.name)}")
         elif self.lineage.startswith(NETWORK_LINEAGE):
             remedy = "Mount that network storage again"
         elif self.lineage:
-            remedy = f"Restore it: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': name})}"
+            remedy = say.text(
+                t"Restore it: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': name})}"
+            )
         else:
             remedy = "Start it on its data"
         advice = _job_advice(self.service)
@@ -105,7 +107,9 @@ class MissingData:
             advice = f". If it only reads files that all hosts have, mount them read-only{advice}"
         if not self.removed_host and not self.lineage.startswith(NETWORK_LINEAGE):
             advice = f". If it is a cache, add {self.data.source} to swarm_disposable_volumes{advice}"
-        return f"{self.what}. {remedy}. To give up all missing data of the service instead, add {as_options({'backup_data_give_up': name})}{advice}."
+        return say.text(
+            t"{self.what}. {remedy}. To give up all missing data of the service instead, add {say.options({'backup_data_give_up': name})}{advice}."
+        )
 
 
 class LedgerComparison:
@@ -488,7 +492,7 @@ class LedgerComparison:
 def _suspicion(gap: MissingData) -> str:
     """The warning about a task that may have left its data."""
     name = f"service/{gap.service.name}"
-    return f"{gap.what}. If the task has the right data, add {as_options({'backup_data_give_up': name})} once{_job_advice(gap.service)}"
+    return f"{gap.what}. If the task has the right data, add {say.options({'backup_data_give_up': name})} once{_job_advice(gap.service)}"
 
 
 def _job_advice(service: Service) -> str:

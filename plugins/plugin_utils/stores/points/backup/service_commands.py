@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import shlex
 
+from .....module_utils import say
 from .....module_utils.engine.services.purpose import JOB
-from .....module_utils.yaml_text import as_options
 
 
 def send_back_command(service: str) -> str:
-    return f"ansible-playbook quorate.swarm.bring_nodes_back {as_options({'bring_nodes_back_send_back': service})}"
+    return say.text(
+        t"ansible-playbook quorate.swarm.bring_nodes_back {say.options({'bring_nodes_back_send_back': service})}"
+    )
 
 
 def declare_job_command(service: str) -> str:

@@ -11,12 +11,11 @@ import math
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.errors import CopyFailed, SwarmError
 from .....module_utils.listing import abridged
 from .....module_utils.moment import is_past
 from .....module_utils.restic.restic_program import RepositoryInUse
-from .....module_utils.yaml_text import as_options
-from ....framework.planning.lines import warning
 from ..access.repository import Repository
 from ..access.sheet_storage import place_sheet
 from ..point.contents import SUSPECT
@@ -81,7 +80,9 @@ def open_repository(
         opened.reminders[cluster_id] = newest.reminders if newest else []
         opened.images[cluster_id] = _reusable_images(catalog, newest) if newest else []
         opened.notes.extend(
-            f"The swarm was not compared with the data of recovery point {point.id}, which cannot be read: {error}"
+            say.text(
+                t"The swarm was not compared with the data of recovery point {point.id}, which cannot be read: {error}"
+            )
             for point, error in damaged.items()
         )
         if not own:
@@ -244,10 +245,10 @@ def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str
     """
     if ahead := [listed for listed in listing.points if listed.id > point.id and not is_past(listed.created)]:
         yield (
-            warning(
+            say.warning(
                 f"these recovery points are dated in the future: {format_points(ahead)}. Retention ignores them, and once "
                 "their time has come they count as the newest. Correct the clock of this controller, or remove them: "
-                f"ansible-playbook quorate.swarm.remove_points {as_options({'remove_points_ids': [listed.id for listed in ahead]})}"
+                f"ansible-playbook quorate.swarm.remove_points {say.options({'remove_points_ids': [listed.id for listed in ahead]})}"
             )
         )
 

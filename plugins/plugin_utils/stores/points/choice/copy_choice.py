@@ -12,10 +12,10 @@ import collections
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.storage import LocalData
 from .....module_utils.errors import Refused
 from .....module_utils.parsing.object_names import ObjectName, names_of
-from .....module_utils.yaml_text import as_options
 from ..point.manifest import Copy, Point
 from ..point.path_index import PathIndex
 from ..sources.settings import Selector
@@ -48,9 +48,11 @@ class CopyChoice:
         }
         found = next((copy for copy in own if copy.node_id in node_ids), None)
         if found is None:
-            others = ", ".join(self._option_for(copy) for copy in own)
+            others = say.join(", ", (self._option_for(copy) for copy in own))
             remedy = (
-                f"Use one of {others}" if own else "Give the name of a volume or the path of a bind mount, and a node"
+                say.text(t"Use one of {others}")
+                if own
+                else "Give the name of a volume or the path of a bind mount, and a node"
             )
             raise Refused(f"use {_FROM}", f"the recovery point has no copy of {source} from {node_name}", remedy)
         return found
@@ -61,7 +63,7 @@ class CopyChoice:
     def _option_for(self, copy: Copy) -> str:
         """Return the option that prefers a copy. It repeats the user's other choices, which it replaces."""
         chosen = [*self._preferred.values(), copy]
-        return as_options({_FROM: {choice.source: self._point.hostname(choice.node_id) for choice in chosen}})
+        return say.options({_FROM: {choice.source: self._point.hostname(choice.node_id) for choice in chosen}})
 
     def selected(self, selectors: t.Iterable[Selector], omitted_nodes: t.Container[str], attempted: str) -> list[Copy]:
         """The copies that are named, with those of the same dump and those of the paths inside them."""
@@ -114,7 +116,9 @@ class CopyChoice:
                 yield copy
 
     def _note_stale(self, copy: Copy) -> None:
-        line = f"Left out, because no task used it: {self._point.describe(copy)}. To restore it instead, add {self._option_for(copy)}"
+        line = say.text(
+            t"Left out, because no task used it: {self._point.describe(copy)}. To restore it instead, add {self._option_for(copy)}"
+        )
         if self._preferred.get(copy.data) is not copy and line not in self.lines:
             self.lines.append(line)
 
@@ -140,9 +144,9 @@ class CopyChoice:
         current = [rival for rival in rivals if _is_used(rival.copy) or rival.copy.data not in in_use]
         if len(current) > 1 and not preferred:
             names = " and ".join(self._point.describe(rival.copy) for rival in current)
-            options = " or ".join(self._option_for(rival.copy) for rival in current)
+            options = say.join(" or ", (self._option_for(rival.copy) for rival in current))
             cause = f"{names} would both be restored on {rivals[0].host}"
-            raise Refused(attempted, cause, f"Map these nodes to different hosts, or choose one with {options}")
+            raise Refused(attempted, cause, t"Map these nodes to different hosts, or choose one with {options}")
         winner = next(iter(preferred or current or rivals))
         for loser in (rival.copy for rival in rivals if rival is not winner):
             if _is_used(loser) or loser.data not in in_use:

@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.errors import Refused, SwarmError
 from .....module_utils.parsing.text import unquoted
 from ..point import points
@@ -98,7 +99,7 @@ class PointHistory:
                 candidate.id for candidate in self._candidates if candidate.id in failed and candidate.id >= listed.id
             )
             problems = [f"The archive of recovery point {point_id} failed verification." for point_id in suspect]
-            problems += [f"A newer archive cannot be read. {_without_remedy(error)}" for error in errors]
+            problems += [say.text(t"A newer archive cannot be read. {_without_remedy(error)}") for error in errors]
             return dataclasses.replace(chosen, archive=str(path), problems=[*chosen.problems, *problems])
         remedy = f"Add -e swarm_recovery_point=ID with another one of: {points.format_points(self._listed)}"
         lack = Refused(
@@ -127,7 +128,7 @@ class PointHistory:
             passed_over=composition.passed_over,
             prescribed=sorted(companions),
             problems=[
-                f"Recovery point {listed.id} cannot be read. {_without_remedy(error)}"
+                say.text(t"Recovery point {listed.id} cannot be read. {_without_remedy(error)}")
                 for listed, error in self._errors.items()
             ],
         )

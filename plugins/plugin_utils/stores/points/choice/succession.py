@@ -8,9 +8,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.errors import Refused
 from .....module_utils.workloads.node_map import Machine, successor_of
-from .....module_utils.yaml_text import as_options
 from ....framework.planning import host_names, other_swarm
 from ....framework.planning.host_info import HostInfos
 from ....framework.planning.lines import condensed, with_brief
@@ -91,7 +91,7 @@ class Succession:
     def option_with(self, hosts: t.Mapping[str, str]) -> str:
         """Return the option that also maps these node IDs. It repeats the user's map, which it replaces."""
         added = {self.name_of(node_id): host for node_id, host in hosts.items()}
-        return as_options({self.variable: {**self.given_map(), **added}})
+        return say.options({self.variable: {**self.given_map(), **added}})
 
     def refuse_host_elsewhere(self, node_id: str) -> None:
         """Raise Refused if a node lacks a host because the host of its name is in another swarm."""
@@ -196,5 +196,5 @@ class Succession:
                 "restore the data",
                 f"no reachable host has the name or the node ID of {', '.join(map(point.hostname, homeless))}, which had data "
                 f"(hosts that replace no node: {', '.join(free) or NONE})",
-                f"Name the host that gets that data, or {NONE} to leave it out: add {self.option_with(dict.fromkeys(homeless, 'HOST'))}",
+                t"Name the host that gets that data, or {NONE} to leave it out: add {self.option_with(dict.fromkeys(homeless, 'HOST'))}",
             )

@@ -438,7 +438,7 @@ class Point:
             return _completed(point) if version == 1 else point
         except (ValueError, TypeError, KeyError, BadResult) as error:
             problem = error.cause if isinstance(error, BadJson) else error
-            raise BadArchive(attempted, f"it is damaged ({problem})", "Choose another recovery point") from None
+            raise BadArchive(attempted, t"it is damaged ({problem})", "Choose another recovery point") from None
 
     @property
     def is_complete(self) -> bool:

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.listing import abridged, counted
 from .....module_utils.moment import age_text, moment
-from ....framework.planning.lines import detail, warning
+from ....framework.planning.lines import detail
 from ....framework.planning.plan import Plan, Play
 from ..point.readiness import RETURNS_OLDER, WILL_NOT_RETURN, Readiness, RecoveryGap, ServiceReadiness
 
@@ -17,7 +18,7 @@ from ..point.readiness import RETURNS_OLDER, WILL_NOT_RETURN, Readiness, Recover
 def headline(readiness: Readiness, now: float | None) -> str:
     """Without `now`, the line does not change with time."""
     if readiness.problem:
-        return f"It is not known which services would return: {readiness.problem}"
+        return say.text(t"It is not known which services would return: {readiness.problem}")
     if not readiness.working:
         return _without_working_services(readiness)
     parts = [f"{len(readiness.returning)} of {counted(len(readiness.working), 'service')} would return"]
@@ -81,4 +82,4 @@ def report_readiness(play: Play, readiness: Readiness, report: Plan, *, is_requi
     if is_required:
         report.failures += [f"swarm {readiness.cluster_id}: {line}"] if readiness.problem else rows
     else:
-        report.lines += map(warning, rows)
+        report.lines += map(say.warning, rows)

@@ -8,10 +8,10 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.errors import Refused, SwarmError
 from .....module_utils.listing import abridged
 from .....module_utils.moment import moment_text
-from ....framework.planning.lines import warning
 from ..point import points
 from ..point.contents import SUSPECT, Contents, contents_of, covers, describe, other_contents
 from ..point.judgement import Judgement
@@ -101,12 +101,12 @@ def apply_retention(
     if not rules:
         if listing.unreadable:
             remedy = "If that recurs, copy these files back from another copy of the repository, or delete them"
-            pruned.lines.append(warning(f"restic cannot read {abridged(listing.unreadable)}. {remedy}"))
+            pruned.lines.append(say.warning(f"restic cannot read {abridged(listing.unreadable)}. {remedy}"))
         return pruned
     listing.require_whole()
     # The older manifests stay until a newer one has all their kept copies.
     if unread := judgement.review.unread or (point.review or Review()).unread:
-        pruned.lines.append(warning(f"retention is left to the next backup. {' '.join(unread)}"))
+        pruned.lines.append(say.warning(f"retention is left to the next backup. {' '.join(unread)}"))
         return pruned
     series = Series.of(listing.points, new, rules, judgement.review.adopted, takes_all=takes_all)
     sound = SoundPoints(catalog, listing, series.own, judgement, {new: contents_of(point, judgement)})
@@ -124,10 +124,10 @@ def apply_retention(
     if abandoned:
         pruned.lines.append(f"Removed the data of unfinished backups: {', '.join(abandoned)}")
     pruned.lines += _kept_lines(point, verdict, series)
-    pruned.lines += [warning(f"{problem} That point is neither counted nor removed") for problem in sound.problems]
+    pruned.lines += [say.warning(f"{problem} That point is neither counted nor removed") for problem in sound.problems]
     if strays := [point_id for point_id in orphans if point_id not in abandoned]:
         pruned.lines.append(
-            warning(
+            say.warning(
                 f"the repository has the data of {', '.join(strays)}, but no such recovery point. Copy the missing files of "
                 "points back, or remove that data with quorate.swarm.remove_points"
             )

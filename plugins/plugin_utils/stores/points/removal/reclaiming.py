@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ....framework.planning.lines import warning
+from .....module_utils import say
 from ..point.manifest import Point
 from ..point.notes import Note, Notes
 from ..stored.catalog import Catalog
@@ -51,7 +51,7 @@ def reclaim_now(catalog: Catalog, notes: Notes, ids: t.Container[str], now: str)
     uploads = [upload for upload in waiting_uploads(notes, now) if upload.run not in ids]
     if _must_wait(catalog, uploads):
         catalog.note_unpruned(now)
-        return [warning(_postponed(uploads))]
+        return [say.warning(_postponed(uploads))]
     catalog.prune(wait=True)
     catalog.forget_notes([*notes.unpruned, *notes.finished], wait=True)
     return []

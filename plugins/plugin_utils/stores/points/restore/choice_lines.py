@@ -9,11 +9,11 @@ import collections
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.listing import size_text
 from .....module_utils.moment import age_text, moment
 from .....module_utils.results.data_info import Revision, ServiceDataInfo
-from .....module_utils.yaml_text import as_options
-from ....framework.planning.lines import brief_of, detail, warning, with_brief
+from ....framework.planning.lines import brief_of, detail, with_brief
 from ....framework.planning.plan import Play
 from ....framework.planning.repetition import repetition
 from ..point.judgement import copied_together
@@ -37,14 +37,14 @@ def point_lines(
     title = f"Recovery point {point.id} of swarm {point.cluster_id}"
     node_names = [(node.hostname, node.host) for node in point.nodes]
     lines = [with_brief(title, *([title] if has_title else []), node_names=node_names)]
-    lines += [warning(f"recovery point {point.id} is INCOMPLETE. {failure}") for failure in point.failures]
-    lines += [warning(text) for text in chosen.problems]
+    lines += [say.warning(t"recovery point {point.id} is INCOMPLETE. {failure}") for failure in point.failures]
+    lines += [say.warning(text) for text in chosen.problems]
     lines += choice_lines(play, chosen, copies)
     lines += _untested_warnings(point, copies)
     if changes_services:
-        lines += dict.fromkeys(warning(text) for copy in copies for text in older_data(point, copy).values())
+        lines += dict.fromkeys(say.warning(text) for copy in copies for text in older_data(point, copy).values())
     lines += [] if chosen.is_exact or play.shared.swarm_data_points else _kept_lines(play, chosen, copies)
-    lines += [warning(text) for text in dataclasses.replace(point, copies=list(copies)).caveats]
+    lines += [say.warning(text) for text in dataclasses.replace(point, copies=list(copies)).caveats]
     if others:
         listed = f"Other recovery points: {format_points(others)}"
         lines.append(detail(listed) if play.options.get("confirmed") else listed)
@@ -67,7 +67,7 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
     lines = []
     if chosen.archive_point:
         lines.append(
-            warning(
+            say.warning(
                 f"the newest good archive is that of the older recovery point {chosen.archive_point} "
                 f"({_age(play, chosen.archive_point)}). It lacks later changes to services, secrets and configs"
             )
@@ -83,7 +83,7 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
     for newer in passed_over:
         taken = by_lineage[newer.instead]
         lines.append(
-            warning(
+            say.warning(
                 f"{point.describe(taken)} comes from {_version(play, taken, taken.point)}. Its newer copy in "
                 f"{_version(play, newer.copy, newer.point)} is not used: {newer.reason}"
             )
@@ -91,14 +91,16 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
     if passed_over:
         named = {newer.copy.selector: newer.point for newer in passed_over}
         lines.append(
-            f"To take the newer copies instead, {_command(play, point, named, [newer.copy for newer in passed_over])}"
+            say.text(
+                t"To take the newer copies instead, {_command(play, point, named, [newer.copy for newer in passed_over])}"
+            )
         )
     other = ", or take the newest usable copy with -e swarm_recovery_point=latest" if chosen.is_exact else ""
     for copy in copies:
         if not copy.suspect:
             continue
         lines.append(
-            warning(
+            say.warning(
                 f"the copy of {point.describe(copy)} in {_version(play, copy, copy.point or point.id)} is SUSPECT: "
                 f"{copy.suspect}. Check the restored data{other}"
             )
@@ -106,7 +108,7 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
     for group in copied_together(dataclasses.replace(point, copies=list(copies))):
         if len({copy.point for copy in group}) > 1:
             names = " and ".join(map(point.describe, group))
-            lines.append(warning(f"{names} are used together, but their copies are of different times"))
+            lines.append(say.warning(f"{names} are used together, but their copies are of different times"))
     return lines
 
 
@@ -116,7 +118,7 @@ def _untested_warnings(point: Point, copies: t.Iterable[Copy]) -> t.Iterator[str
         baseline = (point.review or Review()).of(copy.lineage)
         is_checked = baseline.checked and (copy.point or point.id) <= baseline.checked.point
         if baseline.failing_since and not (is_checked or copy.suspect):
-            yield warning(
+            yield say.warning(
                 f"the copy of {point.describe(copy)} in {baseline.failing_since} failed verification, and the one in "
                 f"{copy.point or point.id} may have the same defect. Check the restored data"
             )
@@ -142,7 +144,7 @@ def changed_services(point: Point, copies: t.Iterable[Copy], live: t.Mapping[str
     for copy in copies:
         for name in sorted({use.service for use in copy.uses}.intersection(live)):
             if change := _change_since(point, copy, name, live[name]):
-                warnings[name] = warning(
+                warnings[name] = say.warning(
                     f"service {name} has changed since its data was copied: {change}. To undo an upgrade, deploy the "
                     "former version before you restore the data, or the new one may migrate it again"
                 )
@@ -182,8 +184,10 @@ def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.
                 offered.add(copy.lineage)
                 named = {copy.selector: kept.point}
                 is_plan = not play.options.get("confirmed")
-                how = f"add {as_options({_POINTS: named})}" if is_plan else _command(play, point, named, group)
-                yield f"{_describe_kept(play, point, copy, kept)}. To take it, {how}"
+                how = (
+                    say.text(t"add {say.options({_POINTS: named})}") if is_plan else _command(play, point, named, group)
+                )
+                yield say.text(t"{_describe_kept(play, point, copy, kept)}. To take it, {how}")
         if len(group) > 1 and any(copy.lineage in offered for copy in group):
             yield f"{' and '.join(map(point.describe, group))} were copied together, so the option for one of them restores all of them"
     if len(offered) > 1 and not play.options.get("confirmed"):
@@ -204,7 +208,7 @@ def kept_copy_offers(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) 
         command = _restore_command(play, point, {copy.selector: kept.point}, group)
         for name in sorted({use.service for member in group for use in member.uses}):
             offers[name].append(
-                f"{_describe_kept(play, point, copy, kept)}. To print the plan that restores it: {command}"
+                say.text(t"{_describe_kept(play, point, copy, kept)}. To print the plan that restores it: {command}")
             )
     return dict(offers)
 
@@ -230,8 +234,8 @@ def _command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.
     """How to take other copies. It repeats the user's earlier choices, because the last -e replaces the others."""
     named = {**play.shared.swarm_data_points, **points}
     if play.options.get("confirmed"):
-        return f"afterwards run: {_restore_command(play, point, named, restored)}"
-    return repetition(play, {_POINTS: named}) if play.command else f"add {as_options({_POINTS: named})}"
+        return say.text(t"afterwards run: {_restore_command(play, point, named, restored)}")
+    return repetition(play, {_POINTS: named}) if play.command else say.text(t"add {say.options({_POINTS: named})}")
 
 
 def _restore_command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.Sequence[Copy]) -> str:

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.storage import LocalData
-from .....module_utils.yaml_text import as_options
 
 
 def restore_data_command(data: t.Iterable[LocalData], variables: t.Mapping[str, object]) -> str:
     """Return the command that prints the plan to replace these volumes and paths."""
     names = list(dict.fromkeys(part.selector for part in data))
-    options = as_options({"restore_data": names, **variables})
-    return f"ansible-playbook quorate.swarm.restore_data {options}"
+    options = say.options({"restore_data": names, **variables})
+    return say.text(t"ansible-playbook quorate.swarm.restore_data {options}")

@@ -11,6 +11,7 @@ import functools
 import posixpath
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.engine.model import Node, is_job, replicas_of
 from .....module_utils.engine.services.activity import Activity
@@ -24,8 +25,6 @@ from .....module_utils.workloads.overrides.placing_label import recorded_slots
 from .....module_utils.workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec, overrides_of
 from .....module_utils.workloads.overrides.restoring_label import NOT_AWAITED, excluded_nodes
 from .....module_utils.workloads.overrides.spec_edits import with_constraints
-from .....module_utils.yaml_text import as_options
-from ....framework.planning.lines import warning
 from ..choice.succession import Succession
 from ..choice.target import RestoreTarget, name_on
 from ..point.manifest import Copy, Point
@@ -219,9 +218,9 @@ class LiveRestore:
         if successor is None:
             hostname = self._point.hostname(copy.node_id)
             cause = f"{copy.data} was on {hostname}, which is not reachable, and no task needs it on another node"
-            remedy = (
-                f"If you can start {hostname}, do that. Otherwise name the host that gets the data, or none to leave it "
-                f"out: add {self._succession.option_with({copy.node_id: 'HOST'})}"
+            remedy = say.text(
+                t"If you can start {hostname}, do that. Otherwise name the host that gets the data, or none to leave it "
+                t"out: add {self._succession.option_with({copy.node_id: 'HOST'})}"
             )
             raise Refused(ATTEMPTED, cause, remedy)
         return successor
@@ -312,7 +311,9 @@ class LiveRestore:
             return
         remedy = "Wait for the end, and run again"
         if not any(is_job(service.spec) for service in self._running_jobs):
-            remedy += f", or accept a restart with {as_options({'swarm_rerun_jobs': sorted({*names, *self._rerun})})}"
+            remedy += say.text(
+                t", or accept a restart with {say.options({'swarm_rerun_jobs': sorted({*names, *self._rerun})})}"
+            )
         raise Refused(ATTEMPTED, "; ".join(f"job {name} is running on that data" for name in names), remedy)
 
     def _can_start(self, service: Service, treatment: Treatment) -> bool:
@@ -449,7 +450,7 @@ class LiveRestore:
                 cause = f"task {task} would have to start too, but neither has a ready node nor gets restored data"
                 remedy = f"Bring its node back, or restore service/{service.name} as a whole. {allow}"
                 raise Refused(ATTEMPTED, cause, remedy if eligible else "Activate or label a node on which it may run")
-            self.lines.append(warning(f"{task} will start WITHOUT its data"))
+            self.lines.append(say.warning(f"{task} will start WITHOUT its data"))
             return eligible[0]
         if node.id not in eligible:
             rules = ", ".join(constraints_of(spec)) or "none"
@@ -466,10 +467,10 @@ class LiveRestore:
                 is_own = any(use.service == service.name and slot in use.slots for use in target.copy.uses)
                 if is_own and str(target.data) in left:
                     option = self._succession.option_with({target.copy.node_id: host or node.hostname})
-                    remedy = f"That data would go to {target.host}. To keep the data together, add {option}"
+                    remedy = say.text(t"That data would go to {target.host}. To keep the data together, add {option}")
                     raise Refused(ATTEMPTED, cause, remedy)
             raise Refused(ATTEMPTED, cause, f"Restore that data too. {allow}")
-        self.lines += [warning(f"{task} will start WITHOUT {data}") for data in left]
+        self.lines += [say.warning(f"{task} will start WITHOUT {data}") for data in left]
         return node.id
 
     def _local_data(self, service: Service, spec: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:

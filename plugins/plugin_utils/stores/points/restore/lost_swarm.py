@@ -10,13 +10,14 @@ import dataclasses
 import posixpath
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.host_storage import DataCopy, HostStorage
 from .....module_utils.engine.services.storage import LocalData, is_named, rendered
 from .....module_utils.errors import Refused
 from .....module_utils.listing import abridged
+from .....module_utils.message import Severity
 from .....module_utils.results.data_restore import DataRestoreResult, RestoredData
-from .....module_utils.yaml_text import as_options
-from ....framework.planning.lines import Severity, detail, warning
+from ....framework.planning.lines import detail
 from ....framework.planning.plan import Plan, Play
 from ..choice.copy_choice import CopyChoice
 from ..choice.left_data import copies_of_strayed_services
@@ -59,7 +60,7 @@ class DataRestored(Plan):
     def report_kept(self, report: Plan) -> None:
         """Name the kept data in a final report, and in its verdict if it has one."""
         report.lines += map(detail, self.kept) if report.verdict else self.kept
-        report.verdict += [f"  {sentence}" for sentence in self.kept if report.verdict]
+        report.verdict += [say.text(t"  {sentence}") for sentence in self.kept if report.verdict]
         report.closing_warnings += self.closing_warnings  # of a dry run: a registered outcome has printed its own
 
 
@@ -132,9 +133,9 @@ class DataPlan:
             *moved.lines,
             *optional.lines,
             *(recreation_lines(point, succession) if is_wanted(()) else ()),
-            *map(warning, older_dump_warnings(point, copies)),
+            *map(say.warning, older_dump_warnings(point, copies)),
             *restoring.network_lines(point, wanted),
-            *(warning(image.limitation) for image in images if image.limitation),
+            *(say.warning(image.limitation) for image in images if image.limitation),
         ]
         plan.details = details_among(plan.lines)
         plan._add_lost_images(point, is_wanted)
@@ -149,7 +150,7 @@ class DataPlan:
                 if not origin.is_registry_on_node:  # an unrecognized service may still bring that registry back
                     self.without_image.append(name)
         for problem, names in services.items():
-            self.lines.append(warning(f"{problem}. {', '.join(names)} cannot start until you supply that image"))
+            self.lines.append(say.warning(f"{problem}. {', '.join(names)} cannot start until you supply that image"))
 
     def unstartable_services(self, play: Play) -> list[str]:
         """The services that lack their image, or by the dry run the source of a bind mount."""
@@ -205,7 +206,7 @@ class DataPlan:
         empty = sorted({path for outcome in outcomes.values() if outcome.value for path in outcome.value.empty_paths})
         for host, outcome in outcomes.items():
             for path in outcome.value.empty_paths if outcome.value else ():
-                option = as_options({"swarm_disposable_volumes": [*play.shared.swarm_disposable_volumes, *empty]})
+                option = say.options({"swarm_disposable_volumes": [*play.shared.swarm_disposable_volumes, *empty]})
                 yield (
                     f"{host}: the network storage at {path} is empty, but had files at the backup, so "
                     f"{', '.join(self.hosts[host].required_paths[path])} would start without them. Mount it. "
@@ -255,9 +256,14 @@ class DataPlan:
         found = restoring.describe(play, "data_checked", self.hosts, is_done=False)
         kept = self.kept(play, "data_checked", is_done=False)
         problems = [*self.refusals, *found.problems, *kept.problems]
-        lines = [*with_details(self.lines, self.details), *found.lines, *kept.closing_warnings, *map(warning, problems)]
+        lines = [
+            *with_details(self.lines, self.details),
+            *found.lines,
+            *kept.closing_warnings,
+            *map(say.warning, problems),
+        ]
         if problems:
-            lines.append(warning("everything else will be restored, and the run will then fail"))
+            lines.append(say.warning("everything else will be restored, and the run will then fail"))
         advice = ContentChoice(play).offers(found.undecided, operation, self.cluster_id)
         advice += [data.stopping_advice(self.cluster_id) for data in found.in_use]
         lines += map(detail, advice) if restoring.is_carried_out(play) else advice  # its report has the advice again
@@ -272,12 +278,12 @@ class DataPlan:
             command = backup_command((data for host, data in places), point, self.cluster_id)
             others = self._other_hosts(places)
             caveat = f" (this also replaces the data of that name on {abridged(others)})" if others else ""
-            advice = f"{sentence}. If it is damaged or outdated, take the backup{caveat}: {command}"
+            advice = say.text(t"{sentence}. If it is damaged or outdated, take the backup{caveat}: {command}")
             kept.kept.append(advice if severity is Severity.INFO else sentence)
             if severity is Severity.WARNING:
-                kept.closing_warnings.append(warning(advice))
+                kept.closing_warnings.append(say.warning(advice))
             elif severity is Severity.ERROR:
-                kept.problems.append(f"This run cannot replace data that you have named. {advice}")
+                kept.problems.append(say.text(t"This run cannot replace data that you have named. {advice}"))
         return kept
 
     def _other_hosts(self, places: t.Collection[tuple[str, LocalData]]) -> list[str]:
@@ -333,7 +339,7 @@ class DataPlan:
             found.failures.append("No task was started. Run the same command again: what was restored stays.")
         problems = [*self.refusals, *found.problems]
         names = sorted({*self.refused_services, *found.without_data})
-        lines = [*found.lines, *(warning(text) for text in problems)]
+        lines = [*found.lines, *(say.warning(text) for text in problems)]
         waiting = sorted({name for undecided in found.undecided for name in undecided.services})
         if waiting:
             problems.append(

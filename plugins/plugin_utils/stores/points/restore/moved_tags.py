@@ -9,9 +9,9 @@ import dataclasses
 import shlex
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.activity import Activity
 from .....module_utils.parsing.image_reference import ImageReference, restored_tag
-from .....module_utils.yaml_text import as_options
 from ..point.manifest import Copy, Point, SavedImage
 from ..sources.image_origins import SwarmImages
 from ..sources.services import Service
@@ -47,8 +47,10 @@ class MovedTag:
         if self.local_name:
             text += "run"
         else:
-            text += f"load the former one: ansible-playbook quorate.swarm.restore_data {as_options({'restore_data': f'image/{self.service}'})}. Then run"
-        return f"{text} on {self.host}: {command}. A pull moves the tag again, so deploy a fixed version too"
+            text += say.text(
+                t"load the former one: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': f'image/{self.service}'})}. Then run"
+            )
+        return say.text(t"{text} on {self.host}: {command}. A pull moves the tag again, so deploy a fixed version too")
 
 
 class MovedTags:

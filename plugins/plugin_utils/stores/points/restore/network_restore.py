@@ -8,10 +8,9 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.storage import LocalData, is_named, paths_overlap, remote_of_path
 from .....module_utils.errors import Refused
-from .....module_utils.yaml_text import as_options
-from ....framework.planning.lines import warning
 from ..choice.succession import NONE, Succession
 from ..choice.target import RestoreTarget
 from ..point.manifest import Copy
@@ -40,7 +39,7 @@ class NetworkRestore:
     @property
     def lines(self) -> list[str]:
         return [
-            warning(
+            say.warning(
                 f"{target.data} is network storage, which {target.host} will replace for ALL its clients. "
                 "Stop those outside this swarm yourself"
             )
@@ -68,7 +67,7 @@ class NetworkRestore:
             raise Refused(
                 attempted,
                 cause,
-                f"Choose one of these hosts: add {self._succession.option_with({copy.node_id: 'HOST'})}",
+                t"Choose one of these hosts: add {self._succession.option_with({copy.node_id: 'HOST'})}",
             )
         target = RestoreTarget(copy, self._swarm.hosts[nodes[0]], candidates[nodes[0]].source, remote=remotes[nodes[0]])
         self._require_separate(target)
@@ -82,7 +81,7 @@ class NetworkRestore:
         if not target.remote and self._swarm.remote_of(node_id, target.data):
             cause = f"the copy is of local data, but on {target.host} that name is network storage"
             option = self._succession.option_with({target.copy.node_id: NONE})
-            remedy = f"You can {_EXTRACT}. To leave out the data of that node, add {option}"
+            remedy = say.text(t"You can {_EXTRACT}. To leave out the data of that node, add {option}")
             raise Refused(f"restore {target.data}", cause, remedy)
 
     def add_if_declared(self, target: RestoreTarget) -> None:
@@ -99,7 +98,7 @@ class NetworkRestore:
         if first != target.host:
             cause = f"it is in swarm_shared_volumes, and {first} would replace it at the same time"
             option = self._succession.option_with({target.copy.node_id: NONE})
-            remedy = f"Restore it from one node at a time: add {option}"
+            remedy = say.text(t"Restore it from one node at a time: add {option}")
             raise Refused(f"restore {target.data} on {target.host}", cause, remedy)
         for node in self._swarm.nodes.values():
             self.users.update(service.name for service, dummy in self._swarm.mounts.naming(target.data, node))
@@ -134,11 +133,11 @@ class NetworkRestore:
             if paths_overlap(other.remote, target.remote) or other.data == target.data:
                 cause = f"it may be the same network storage as {other.data} on {other.host}"
                 outer = min(other, target, key=lambda candidate: len(candidate.remote))
-                option = as_options({"restore_data": [outer.data.selector]})
+                option = say.options({"restore_data": [outer.data.selector]})
                 if other.data == target.data:
                     outer = other
                     option = self._succession.option_with({target.copy.node_id: NONE})
-                remedy = f"Restore one at a time. To begin with {outer.data} on {outer.host}, add {option}"
+                remedy = say.text(t"Restore one at a time. To begin with {outer.data} on {outer.host}, add {option}")
                 raise Refused(f"restore {target.data} on {target.host}", cause, remedy)
 
     def _add_users(self, target: RestoreTarget, node_id: str) -> None:

@@ -11,9 +11,9 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.data.files.optional_paths import MISSING
 from .....module_utils.engine.services.storage import local_data
-from ....framework.planning.lines import warning
 from ..choice.copy_choice import CopyChoice, has_copies, optional_copies_of
 from ..choice.succession import Succession
 from ..choice.target import RestoreTarget, name_on
@@ -61,7 +61,7 @@ class OptionalTargets:
                 continue
             if self._ordinary.keys().isdisjoint(self._possible_hosts(copy)):
                 reason = f"no reachable host replaces its node in {self._succession.variable}"
-                self.lines.append(warning(f"{self._point.describe(copy)} is left out, because {reason}"))
+                self.lines.append(say.warning(f"{self._point.describe(copy)} is left out, because {reason}"))
             else:
                 self.lines.append(f"Left out, because another copy has its place: {self._point.describe(copy)}")
         return targets

@@ -9,6 +9,7 @@ import dataclasses
 import enum
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.storage import LocalData
 from .....module_utils.errors import Refused
 from .....module_utils.listing import abridged, counted, size_text
@@ -63,10 +64,10 @@ class UndecidedData:
 
     def stopping_advice(self, cluster_id: str) -> str:
         """Say how to take the backup although containers use the content."""
-        return (
-            f"{self.host}: before you take the backup of {self.data}, stop {abridged(self.content.containers)}. "
-            "In a running swarm, this command stops the services for you: "
-            f"{backup_command([self.data], self.point, cluster_id)}"
+        return say.text(
+            t"{self.host}: before you take the backup of {self.data}, stop {abridged(self.content.containers)}. "
+            t"In a running swarm, this command stops the services for you: "
+            t"{backup_command([self.data], self.point, cluster_id)}"
         )
 
 
@@ -122,8 +123,8 @@ class ContentChoice:
             return []
         entries = list(dict.fromkeys(found.data.selector for found in undecided))
         lines = [
-            f"To take the backup and set the content aside, {self._command(_TAKE, entries, operation)}",
-            f"To keep the content and go without the backup, {self._command(_KEEP, entries, operation)}",
+            say.text(t"To take the backup and set the content aside, {self._command(_TAKE, entries, operation)}"),
+            say.text(t"To keep the content and go without the backup, {self._command(_KEEP, entries, operation)}"),
         ]
         if not all(found.content.outdated_since for found in undecided):
             lines.append(

@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.model import is_job
 from .....module_utils.engine.services.activity import Activity
 from .....module_utils.engine.services.placement import is_active
@@ -19,8 +20,6 @@ from .....module_utils.engine.services.running_tasks import is_restarted
 from .....module_utils.workloads.overrides.parking_label import PARKED
 from .....module_utils.workloads.overrides.registry import overrides_of
 from .....module_utils.workloads.overrides.restoring_label import recorded_notes, restored_point
-from .....module_utils.yaml_text import as_options
-from ....framework.planning.lines import warning
 from ..sources.services import Service
 
 
@@ -64,11 +63,11 @@ def _has_task(service: Service) -> bool:
 def _of_exited_service(name: str, rerun: t.Container[str]) -> Treatment:
     if name in rerun:
         return Treatment(line=f"service {name} has exited, and will be started on the restored data")
-    line = (
-        f"service {name} has exited with status 0, and will not be started, because it may be a finished job. "
-        f"If it is a server, start it on the restored data: add {as_options({'swarm_rerun_jobs': name})}"
+    line = say.text(
+        t"service {name} has exited with status 0, and will not be started, because it may be a finished job. "
+        t"If it is a server, start it on the restored data: add {say.options({'swarm_rerun_jobs': name})}"
     )
-    return Treatment(stops=False, line=warning(line))
+    return Treatment(stops=False, line=say.warning(line))
 
 
 def _of_job(service: Service, rerun: t.Container[str]) -> Treatment:
@@ -91,6 +90,8 @@ def _of_job(service: Service, rerun: t.Container[str]) -> Treatment:
     how = (
         f"docker service update --detach --force {name}"
         if is_job(spec)
-        else f"add {as_options({'swarm_rerun_jobs': name})}"
+        else say.text(t"add {say.options({'swarm_rerun_jobs': name})}")
     )
-    return Treatment(stops=False, line=f"job {name} will not run again. To run it on the restored data: {how}")
+    return Treatment(
+        stops=False, line=say.text(t"job {name} will not run again. To run it on the restored data: {how}")
+    )

@@ -9,12 +9,13 @@ import collections
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.data.store.restore_steps import ImageStep, ImageVariant, SnapshotStep, VolumeStep
 from .....module_utils.engine.services.storage import LocalData, bound_path, is_named
 from .....module_utils.errors import Refused
 from .....module_utils.listing import counted, size_text
 from .....module_utils.results.data_restore import DataRestoreResult, RestoredData
-from ....framework.planning.lines import condensed, detail, prefixed, warning, with_brief
+from ....framework.planning.lines import condensed, detail, with_brief
 from ....framework.planning.plan import Plan, Play
 from ..choice.target import RestoreTarget
 from ..point.manifest import Copy, Point, SavedImage, excluding
@@ -263,7 +264,9 @@ def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
             continue
         variables = {"restore_data_network": "true", "swarm_recovery_point": copy.point or point.id}
         command = restore_data_command([copy.data], variables)
-        lines.append(warning(f"{copy.data} is network storage, and is NOT restored. To replace its content: {command}"))
+        lines.append(
+            say.warning(t"{copy.data} is network storage, and is NOT restored. To replace its content: {command}")
+        )
     return lines
 
 
@@ -292,11 +295,13 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
             add_result(described, host, own, outcome.value, is_done=is_done, is_brief=is_carried_out(play))
         elif own.has_only_optional_work:
             missing = [*own.optional_paths, *(["its saved images"] if own.images else [])]
-            described.lines.append(warning(f"{host} cannot get {', '.join(missing)}: {outcome.cause}"))
+            described.lines.append(say.warning(f"{host} cannot get {', '.join(missing)}: {outcome.cause}"))
         elif (own.required_paths or own.routes) and not (own.snapshots or own.images):
-            described.lines.append(warning(f"{host}: the sources of its bind mounts were not checked: {outcome.cause}"))
+            described.lines.append(
+                say.warning(t"{host}: the sources of its bind mounts were not checked: {outcome.cause}")
+            )
         else:
-            described.failures.append(f"{host}: {outcome.cause or 'the host did not answer'}.")
+            described.failures.append(say.text(t"{host}: {outcome.cause or 'the host did not answer'}."))
     return described
 
 
@@ -312,7 +317,7 @@ def add_result(
     """Add what a host has reported. With `is_brief`, its ordinary rows of a long plan are counted in one."""
     reports.lines += _table_lines(host, steps, result, is_done=is_done, is_brief=is_brief)
     reports.problems += [f"{host}: {problem}" for problem in result.failed_images.values()]
-    reports.lines += [warning(f"{host}: {problem}") for problem in result.skipped_images.values()]
+    reports.lines += [say.warning(f"{host}: {problem}") for problem in result.skipped_images.values()]
     for data in result.data:
         if data.action == "postponed":
             continue
@@ -334,18 +339,18 @@ def add_result(
             elif data.other_content.containers and not data.other_content.can_wait:
                 reports.in_use.append(undecided)
         if data.source in steps.optional_paths:
-            reports.lines.append(warning(problem))
+            reports.lines.append(say.warning(problem))
         else:
             reports.problems.append(problem)
             reports.without_data += users
-    reports.lines += [prefixed(f"{host}: ", note) for note in result.notes]
+    reports.lines += [say.prefixed(f"{host}: ", note) for note in result.notes]
     failed = [restored.source for restored in result.data if restored.action == "failed"]
     for path in result.missing_paths:
         if is_named(path, failed):
             continue
         users = steps.required_paths.get(path, [])
         reports.lines.append(
-            warning(
+            say.warning(
                 f"{host} lacks {path}, which the recovery point does not have. "
                 f"{', '.join(users)} cannot start there until you put its content there. If it may be empty, create it, and "
                 "list it under swarm_disposable_volumes in the inventory"
@@ -396,7 +401,7 @@ def _table_lines(host: str, steps: HostSteps, result: DataRestoreResult, *, is_d
 def report_older_data(report: Plan, older: t.Mapping[str, str]) -> None:
     """Name the services that got older data in a final report, and in its verdict if it has one."""
     for name in sorted(older):
-        line = warning(older[name])
+        line = say.warning(older[name])
         report.lines.append(detail(line) if report.verdict else line)
         report.verdict += [f"  {older[name]}"] if report.verdict else []
 

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.storage import is_named, is_system_path
 from .....module_utils.results.data_info import StandaloneContainer
-from ....framework.planning.lines import warning
 from ..choice.succession import Succession
 from ..point.manifest import Point
 
@@ -32,4 +32,4 @@ def recreation_lines(point: Point, succession: Succession) -> t.Iterator[str]:
         has_survived = info is not None and info.node_id == node_id
         for container in containers:
             if not has_survived and container.name not in running:
-                yield warning(f"recreate by hand the {describe_container(point, node_id, container)}")
+                yield say.warning(f"recreate by hand the {describe_container(point, node_id, container)}")

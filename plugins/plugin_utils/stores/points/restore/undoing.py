@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.engine.services.storage import LocalData
 from .....module_utils.errors import Refused
 from .....module_utils.parsing.text import unquoted
 from .....module_utils.results.data_restore import RestoredData, StagedData
-from .....module_utils.yaml_text import as_options
-from ....framework.planning.lines import warning
 from ..choice.kept_choice import recorded_choice
 from ..point.manifest import created_of
 
@@ -49,9 +48,11 @@ def undo_lines(
     for nodes, names in by_nodes.items():
         options = _options(in_place_request(names, min(item.undo for item in stored)))
         if nodes:
-            options += " " + as_options({"restore_data_nodes": dict.fromkeys(nodes, "none")})
+            options += " " + say.options({"restore_data_nodes": dict.fromkeys(nodes, "none")})
         lines.append(
-            f"The previous data is in the repository. To get it back: ansible-playbook quorate.swarm.restore_data {options}"
+            say.text(
+                t"The previous data is in the repository. To get it back: ansible-playbook quorate.swarm.restore_data {options}"
+            )
         )
     return lines
 
@@ -76,7 +77,7 @@ def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
     """Warnings for a run that takes over these services from another undo."""
     others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
     return [
-        warning(
+        say.warning(
             f"this run gives up an unfinished undo. For the data of that undo: ansible-playbook quorate.swarm.restore_data {options}"
         )
         for options in sorted(others)
@@ -85,4 +86,4 @@ def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
 
 def _options(request: Json) -> str:
     mode = {"restore_data_undo": request["undo"]} if request.get("undo") else {"restore_data_in_place": "true"}
-    return as_options({"restore_data": request["data"], **mode})
+    return say.options({"restore_data": request["data"], **mode})

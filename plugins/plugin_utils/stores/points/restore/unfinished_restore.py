@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.engine.model import Node
 from .....module_utils.engine.services.storage import LocalData, driver_of, local_data, paths_overlap
@@ -16,8 +17,6 @@ from .....module_utils.errors import Refused
 from .....module_utils.results.data_restore import StagedData
 from .....module_utils.workloads.overrides.placing_label import recorded_slots
 from .....module_utils.workloads.overrides.restoring_label import excluded_nodes, recorded_notes, restored_point
-from .....module_utils.yaml_text import as_options
-from ....framework.planning.lines import warning
 from ....framework.planning.swarm_workloads import unfinished_move
 from ..sources.services import Service
 from ..sources.swarm_data import SwarmData
@@ -180,9 +179,9 @@ class UnfinishedRestores:
                     if key not in self._staged:
                         name = self._swarm.workloads.hostname(key)
                         cause = f"the data of service {service.name} on {name} cannot be inspected"
-                        remedy = (
-                            "Bring that host back. If it is lost, repeat the restore instead of cancelling it, and name "
-                            f"the host that gets the data: add {as_options({'restore_data_nodes': f'{name}=HOST'})}"
+                        remedy = say.text(
+                            t"Bring that host back. If it is lost, repeat the restore instead of cancelling it, and name "
+                            t"the host that gets the data: add {say.options({'restore_data_nodes': f'{name}=HOST'})}"
                         )
                         raise Refused(ATTEMPTED, cause, remedy)
                 yield self._restart(service, restore)
@@ -209,9 +208,9 @@ class UnfinishedRestores:
         data = "the restored data, which is all in place" if restore.is_in_place else "the data from before the restore"
         line = f"service {service.name} will start on {where} with {data}"
         if restore.is_mixed and restore.has_overwritten:
-            line = warning(f"service {service.name} will start on {where} with partly overwritten data")
+            line = say.warning(f"service {service.name} will start on {where} with partly overwritten data")
         if lacking:
-            line = warning(f"service {service.name} will start on {where} WITHOUT {', '.join(lacking)}")
+            line = say.warning(f"service {service.name} will start on {where} WITHOUT {', '.join(lacking)}")
         step = ServiceStep(
             service.facts.id,
             nodes,

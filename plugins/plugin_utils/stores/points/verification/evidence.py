@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.errors import Refused, SwarmError
 from ....framework.runtime.temporary_directories import create_temporary_directory
 from ..access.repository import POINTS, Repository
@@ -47,7 +48,7 @@ def choose_each(
     if not chosen:
         raise next(iter(errors.values()))
     is_latest = str(wanted).strip().lower() == "latest"
-    return chosen, [f"swarm {cluster_id}: {error}" for cluster_id, error in errors.items() if is_latest]
+    return chosen, [say.text(t"swarm {cluster_id}: {error}") for cluster_id, error in errors.items() if is_latest]
 
 
 def read_each(

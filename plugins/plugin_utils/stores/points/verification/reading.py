@@ -11,6 +11,7 @@ import secrets
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.errors import Refused, SwarmError
 from .....module_utils.restic.proof import shows_damage, suspects_index
 from .....module_utils.restic.restic_program import NoRepository, ResticFailed, ResticProgram
@@ -67,7 +68,7 @@ def read_next_part(repository: Repository, parts: int, directory: Path, *, check
     try:
         _record(restic, records, parts, serial - 1 if problems else serial, directory)
     except SwarmError as error:
-        warning = f"The next run may not read the next part, because this one was not recorded. {error}"
+        warning = say.text(t"The next run may not read the next part, because this one was not recorded. {error}")
         return dataclasses.replace(read, warning=warning)
     return dataclasses.replace(read, changed=True)
 

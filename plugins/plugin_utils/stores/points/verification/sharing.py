@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.errors import SwarmError
 from ....framework.runtime.temporary_directories import create_temporary_directory
 from ..access.repository import Repository
@@ -28,8 +29,10 @@ def share(records: t.Iterable[VerificationRecord], others: t.Sequence[Repository
             except (SwarmError, OSError) as error:
                 if results.has_rejections:
                     problems.append(
-                        f"The failed verification of swarm {results.cluster_id} was not recorded in {other.label}, so a "
-                        f"restore from there may take that copy. {error}"
+                        say.text(
+                            t"The failed verification of swarm {results.cluster_id} was not recorded in {other.label}, so a "
+                            t"restore from there may take that copy. {error}"
+                        )
                     )
     return RecordedResults(problems, changed=changed)
 

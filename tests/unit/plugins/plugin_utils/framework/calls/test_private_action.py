@@ -66,8 +66,8 @@ class Action(PrivateAction):
         )
 
     def run(self, tmp=None, task_vars=None):
-        with mock.patch.object(ActionBase, "_execute_module", lambda action, **more: action.options["pipelining"]):
-            return self._execute_module(task_vars={"inventory_hostname": "w1"})
+        with mock.patch.object(ActionBase, "_execute_module", lambda action, **more: dict(action.options)):
+            return self._execute_module(task_vars={"inventory_hostname": "w1"})["pipelining"]
 
     def _get_remote_user(self):
         return "ops"

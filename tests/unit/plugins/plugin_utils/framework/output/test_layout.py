@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.layout import table, wrap
 
 COMMANDS = [
@@ -23,13 +24,20 @@ COMMANDS = [
 
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_command_is_never_broken(command):
-    text = f"WARNING: the node's engine is not what the swarm's managers expect. To repair it: {command}. Then wait."
+    text = say.warning(
+        say.text(
+            "the node's engine is not what the managers expect. To repair it: {}. Then wait.", say.command(command)
+        )
+    )
     for width in range(20, len(text)):
         assert any(command in line for line in wrap(text, width)), width
 
 
 def test_a_long_command_gets_its_own_line_without_the_full_stop():
-    assert wrap("  It may move. Pin it: docker service update --constraint-add node.id==x db. Or not.", 50) == [
+    assert wrap(
+        "  It may move. Pin it: " + say.command("docker service update --constraint-add node.id==x db") + ". Or not.",
+        50,
+    ) == [
         "  It may move. Pin it:",
         "      docker service update --constraint-add node.id==x db",
         "      Or not.",
@@ -70,15 +78,38 @@ def test_the_last_column_wraps_below_itself():
 @pytest.mark.parametrize("width", [0, 30, 60, 200])
 @pytest.mark.parametrize("command", ["ansible-playbook quorate.swarm.unlock", "docker service ps db"])
 def test_a_suggested_command_at_the_end_of_a_line_can_be_pasted(command, width):
-    lines = wrap(f"The manager is locked, and so the service has no task. To go on, run: {command}.", width)
+    lines = wrap(
+        say.text("The manager is locked, and so the service has no task. To go on, run: {}.", say.command(command)),
+        width,
+    )
     assert lines[-1].endswith(command)
 
 
-@pytest.mark.parametrize("line", ["The host has no restic.", "Run: cp -a /srv/old /srv/new/.", "Run: docker build ."])
+@pytest.mark.parametrize(
+    "line",
+    [
+        "The host has no restic.",
+        "Run: " + say.command("cp -a /srv/old /srv/new/."),
+        "Run: " + say.command("docker build ."),
+        "It said: " + say.quoted("no") + ".",
+    ],
+)
 def test_other_final_dots_stay(line):
     assert wrap(line, 100) == [line]
 
 
 def test_no_sentence_follows_a_command_on_its_line():
     command = "ansible-playbook -i inventory quorate.swarm.unlock"
-    assert wrap(f"Unlock it: {command}. Then run again.", 1000) == [f"Unlock it: {command}", "    Then run again."]
+    assert wrap(say.text("Unlock it: {}. Then run again.", say.command(command)), 1000) == [
+        f"Unlock it: {command}",
+        "    Then run again.",
+    ]
+
+
+def test_a_quoted_error_stays_on_one_line():
+    error = "rpc error: code = Unknown, desc = The swarm does not have a leader. It's possible that"
+    assert wrap("The engine answered: " + say.quoted(error), 30) == ["The engine answered:", f"    {error}"]
+
+
+def test_a_path_at_the_end_of_a_line_can_be_copied():
+    assert wrap("It is in " + say.literal("/srv/a, b") + ".", 12) == ["It is in /srv/a, b"]

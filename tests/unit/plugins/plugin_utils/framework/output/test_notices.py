@@ -4,13 +4,15 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
+from ansible_collections.quorate.swarm.plugins.module_utils.message import Severity
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.notices import Notice, merged_lines
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.lines import Severity
 
 
 def test_the_same_problem_of_several_hosts_is_one_line_with_a_command_that_can_be_pasted() -> None:
     notices = [
-        Notice(Severity.WARNING, "a", host, "no module", f"Run ansible {host} -a modprobe") for host in ("m1", "m10")
+        Notice(Severity.WARNING, "a", host, "no module", "Run " + say.ad_hoc(host, "modprobe", become=False))
+        for host in ("m1", "m10")
     ]
     assert merged_lines(notices) == [
         "WARNING a (m1, m10): no module. For m1, and likewise for the others: Run ansible m1 -a modprobe"
@@ -24,10 +26,10 @@ def test_a_remedy_that_names_no_subject_is_printed_as_it_is() -> None:
 
 def test_notices_that_differ_in_more_than_their_subject_keep_their_lines() -> None:
     notices = [
-        Notice(Severity.WARNING, "a", "m1", "down", "Start m1"),
+        Notice(Severity.WARNING, "a", "m1", "down", say.text("Start {}", "m1")),
         Notice(Severity.ERROR, "a", "m2", "down", "Start m2"),
         Notice(Severity.WARNING, "a", "m3", "locked", "Start m3"),
-        Notice(Severity.WARNING, "a", "m4", "down", "Start m44"),
+        Notice(Severity.WARNING, "a", "m4", "down", say.text("Start {}", "m44")),
     ]
     assert merged_lines(notices) == [
         "WARNING a (m1): down. Start m1",

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import present
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.lines import failed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Plan, Play
 
 PLAN = Plan(lines=["m1\nis down"], intent="Will restore m2.")
@@ -45,5 +45,5 @@ def test_a_failed_check_never_reads_as_passed(stats):
 
 
 def test_a_plan_that_skips_a_swarm_does_not_read_as_passed():
-    shown = present("maintain", Plan(intent="Will patch.", lines=[failed("no quorum")]), play(confirmed=False))
+    shown = present("maintain", Plan(intent="Will patch.", lines=[say.failed("no quorum")]), play(confirmed=False))
     assert "passed" not in str(shown) and shown.result["confirmation_required"]

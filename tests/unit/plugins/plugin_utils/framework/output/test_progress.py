@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.message import Severity, reason_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.digest import Digest, Part
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.summary import Progress, RunningTask
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.lines import Severity
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import NextStep
 
 
@@ -45,7 +47,7 @@ def test_quick_steps_show_if_they_change_something_or_are_the_users():
     screen.start("Mine", hosts=["m1"], is_ours=False)
     screen.progress.finish(failed=False, check_mode=True)
     assert screen.lines == [
-        "[00:00] Joined (a, b, c, d, e and 2 more)",
+        "[00:00] Join (a, b, c, d, e and 2 more)",
         "[00:00] Mine (m1)",
         "[00:00] Finished in check mode.",
     ]
@@ -63,11 +65,18 @@ def test_hosts_with_the_same_error_share_a_line():
 def test_an_ignored_error_is_printed_unless_the_report_has_it():
     screen = Screen()
     step = screen.start("Copy")
-    screen.progress.fail(step, "m1", "Could not write it: disk full.", ignored=True)
+    error = str(SwarmError("write it", "disk full"))
+    screen.progress.fail(step, "m1", error, ignored=True)
     screen.progress.fail(step, "m2", "Permission denied", ignored=True)
-    screen.progress.note_reported(["Could not copy a.tar.gz: disk full. It is kept"])
+    screen.progress.show(
+        Digest([Part(say.text("a.tar.gz was not copied: {} Permission denied is no cause", reason_of(error)))])
+    )
     screen.progress.finish(failed=True)
-    assert screen.lines == ["[00:00] Failed.", 'Note: "Copy" failed on m2: Permission denied']
+    assert screen.lines == [
+        "a.tar.gz was not copied: disk full. Permission denied is no cause",
+        "[00:00] Failed.",
+        'Note: "Copy" failed on m2: Permission denied',
+    ]
 
 
 def test_an_error_outweighs_a_missing_confirmation():
@@ -93,7 +102,7 @@ def test_a_run_ends_with_its_verdict_its_problems_and_the_next_command():
     screen.progress.finish(failed=False)
     assert screen.lines == [
         "  WARNING: old archive",
-        "[00:00] Cleaned up (m1)",
+        "[00:00] Clean up (m1)",
         "[00:00] Finished. See 1 warning above.",
         "restored",
         "WARNING: w1 is off",
@@ -134,7 +143,7 @@ def test_a_second_operation_does_not_hide_the_verdict_of_the_first():
 
 def test_a_table_is_aligned_for_the_inventory_names():
     screen = Screen()
-    rows = [Part(headings=["NODE", "EMPTY", "NAME"], cells=[node, "", "vm-1"]) for node in ("vm-1", "w2")]
+    rows = [Part(headings=["NODE", "EMPTY", "NAME"], cells=[say.node(node), "", "vm-1"]) for node in ("vm-1", "w2")]
     screen.progress.show(Digest(rows, node_names=[["vm-1", "manager1"]]))
     assert screen.lines == ["  NODE      NAME", "  manager1  vm-1", "  w2        vm-1"]
 

@@ -16,7 +16,7 @@ def test_the_short_report_says_that_a_secondary_repository_has_removed_the_same_
     summary = Plan(lines=["Removed older recovery points: OLD"])
     copy = CopyOutcome(RepositorySummary("offsite"), copied=["NEW"], removed=["OLD"])
     report_copies("blue", SimpleNamespace(value=SimpleNamespace(copies=[copy]), cause=""), summary, check=False)
-    shown = digest_of(summary, Digest(), "", str, is_verbose=False).parts
+    shown = digest_of(summary, Digest(), "", is_verbose=False).parts
     assert [part.text.strip() for part in shown[1:]] == [
         "copy offsite: Copied and checked NEW, and removed 1 older point"
     ]

@@ -9,8 +9,10 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Json, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore import planner as module
 from ansible_collections.quorate.swarm.tests.unit import hosts
@@ -127,10 +129,16 @@ def test_no_manager_joins_one_whose_address_is_not_on_its_host() -> None:
 
 
 def test_a_key_that_opens_nothing_is_named_as_it_is_typed() -> None:
-    archive = {"manifest": None, "error": "wrong_key", "problem": "Give the right one in unlock_keys."}
+    archive = {
+        "manifest": None,
+        "error": "wrong_key",
+        "problem": say.text("Give the right one in {}.", say.option("unlock_keys")),
+    }
     earlier = {"begin": {"m1": {"host": "m1"}}, "archive": {"m1": {"archives": [archive]}}}
     found = module.compare(hosts.play(FRESH, task_results=earlier, **OPTIONS))
-    assert found.failures == ["Give the right one in swarm_unlock_keys."]
+    assert [render(line, RenderContext("restore")) for line in found.failures] == [
+        "Give the right one in swarm_unlock_keys."
+    ]
 
 
 # -- whether it may be restored ------------------------------------------------------------------------------------

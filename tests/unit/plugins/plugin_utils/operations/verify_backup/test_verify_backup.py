@@ -9,8 +9,10 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import NO_ANSWER, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.verify_backup import planner as verify_backup
 from ansible_collections.quorate.swarm.tests.unit.hosts import UNREACHABLE, play
@@ -142,6 +144,12 @@ def test_archives_are_counted_and_told() -> None:
 
 
 def test_a_missing_key_names_the_variable_and_does_not_condemn_the_archive():
-    archive = {"good": False, "error": "wrong_key", "problem": "Add the key with fingerprint uk1:0 to unlock_keys."}
+    archive = {
+        "good": False,
+        "error": "wrong_key",
+        "problem": say.text("Add the key with fingerprint uk1:0 to {}.", say.option("unlock_keys")),
+    }
     report = verify_backup.report(asked("found", {"m1": recorded({"/srv/a": archive})}))
-    assert report.failures == ["/srv/a on m1: NOT VERIFIED: Add the key with fingerprint uk1:0 to swarm_unlock_keys."]
+    assert [render(line, RenderContext("verify_backup")) for line in report.failures] == [
+        "/srv/a on m1: NOT VERIFIED: Add the key with fingerprint uk1:0 to swarm_unlock_keys."
+    ]

@@ -356,7 +356,9 @@ def info_of(
 def test_strict_parsing_keeps_all_that_swarm_info_returns(info_of, attributes) -> None:
     result = info_of(**attributes)
     facts = encode(HostInfo(result).facts)
-    assert facts == {key: value for key, value in result.items() if key not in ("invocation", "warnings", "failed")}
+    assert facts == {
+        key: value for key, value in result.items() if key not in ("invocation", "warnings", "failed", "outlines")
+    }
 
 
 def test_a_missing_field_is_named(info_of) -> None:

@@ -13,8 +13,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 from ansible.template import Templar, trust_as_template
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
-from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import as_options
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.restore_data import planner as restore_data
 from ansible_collections.quorate.swarm.tests.unit.data_swarms import app, point_of
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.stores.points.restore.test_live_requests import (
@@ -29,14 +29,14 @@ from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.stores.po
 
 @pytest.mark.parametrize("value", [["a", "/b"], ["/my app"], ["a,b"], [], {"a": "1", "/b": "2"}, {"a=b": "c d"}])
 def test_ansible_reads_lists_and_dictionaries_as_they_were(value):
-    dummy, argument = shlex.split(as_options({"name": value}))
+    dummy, argument = shlex.split(say.options({"name": value}))
     given = DataLoader().load(argument) if argument.startswith("{") else parse_kv(argument)
     assert (check_type_list if isinstance(value, list) else check_type_dict)(given["name"]) == value
 
 
 @pytest.mark.parametrize("value", ["{{ 7 * 7 }}", ["a b", "{% raw %}"], {"a": ["{# b #}", "1"], "{{ c }}": 2}])
 def test_ansible_renders_no_value_of_a_printed_option(value):
-    dummy, argument = shlex.split(as_options({"name": value}))
+    dummy, argument = shlex.split(say.options({"name": value}))
     given = DataLoader().load(trust_as_template(argument))
     assert Templar().template(given) == {"name": value}
 

@@ -1,11 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Complete the Ansible commands in messages, so that they reach the hosts of this run when they are pasted.
-
-An ad hoc command gets the options where it is built. A playbook command may come from a node or a stored recovery
-point, which do not know the run, so it starts with the fixed mark `ansible-playbook quorate.swarm.`.
-"""
+"""The options with which a printed Ansible command reaches the hosts of this run when it is pasted."""
 
 from __future__ import annotations
 
@@ -19,14 +15,10 @@ import typing as t
 from ansible import context
 from ansible.errors import AnsibleError
 
-from ....module_utils.yaml_text import as_options
-from . import ansible_internals
-from .ad_hoc import RUN_OPTIONS
-from .execution_environment import is_execution_environment
+from ....module_utils import say
+from ..runtime import ansible_internals
+from ..runtime.execution_environment import is_execution_environment
 
-_PLAYBOOK_MARK = "ansible-playbook quorate.swarm."
-#: The keys of a result that have text for the operator. Others may have the user's own commands.
-_MESSAGES = frozenset({"failures", "lines", "msg", "problem", "remedy"})
 #: Options of the command line, by their names in CLIARGS.
 _SWITCHES = {"ask_pass": "-k", "become_ask_pass": "-K", "ask_vault_pass": "--ask-vault-pass"}
 _VALUES = {
@@ -65,7 +57,7 @@ _READERS = frozenset({"replay", "restore", "restore_data", "restore_files"})
 
 
 class PrintedCommands:
-    """Completes the commands in the messages of one task.
+    """Writes the beginning of the Ansible commands in the messages of one task.
 
     Args:
         used_copy: Returns swarm_data_use_copy. A run that reads a secondary repository may have lost the main one.
@@ -80,46 +72,27 @@ class PrintedCommands:
         #: Whether the files on the command line belong to a job, and are deleted with it.
         self.is_job = is_execution_environment(variables)
 
-    def complete(self, text: str) -> str:
-        """Add the options of this run to each marked playbook command."""
-        before, *commands = text.split(_PLAYBOOK_MARK)
-        return before + "".join(map(self._playbook_command, commands)) if commands else text
+    def playbook(self, name: str) -> str:
+        """Begin the command of a playbook. A limit may be all that keeps it from the other swarms of the inventory."""
+        limit = context.CLIARGS.get("subset")
+        options = [*self.access_options(), *self._extra_variables(name), *(["--limit", limit] if limit else [])]
+        command = shlex.join(["ansible-playbook", *options, f"quorate.swarm.{name}"])
+        if name in _READERS and (copy := self._used_copy()):
+            return f"{command} {say.options({'swarm_data_use_copy': copy})}"
+        return command
 
-    @contextlib.contextmanager
-    def for_ad_hoc_commands(self) -> t.Iterator[None]:
-        """Give the options of this run to the ad hoc commands that are built in the block."""
-        token = RUN_OPTIONS.set(functools.cache(lambda: [*self.access_options(), *self._extra_variables("")]))
-        try:
-            yield
-        finally:
-            RUN_OPTIONS.reset(token)
-
-    def complete_result(self, value: t.Any, key: str = "") -> t.Any:
-        """Apply complete() to all messages in the result of a task."""
-        if isinstance(value, dict):
-            return {name: self.complete_result(entry, name) for name, entry in value.items()}
-        if isinstance(value, list):
-            return [self.complete_result(entry, key) for entry in value]
-        return self.complete(value) if key in _MESSAGES and isinstance(value, str) else value
+    def ad_hoc(self) -> str:
+        """Begin an ad hoc command."""
+        return shlex.join(["ansible", *self.access_options(), *self._extra_variables("")])
 
     def access_options(self) -> list[str]:
-        """The inventory, the login options and the vault options of this run."""
+        """Return the inventory, the login options and the vault options of this run."""
         if self.is_job:  # without -i, a pasted command could reach the swarms of another inventory
             return ["-i", "YOUR_INVENTORY"]
         options = []
         for source in self._variables.get("ansible_inventory_sources") or ():
             options += ["-i", str(source)]
         return [*options, *_connection_options()]
-
-    def _playbook_command(self, after_mark: str) -> str:
-        """A limit may be all that keeps a playbook from the other swarms of the inventory."""
-        limit = context.CLIARGS.get("subset")
-        playbook = re.split(r"\W", after_mark, maxsplit=1)[0]
-        options = [*self.access_options(), *self._extra_variables(playbook), *(["--limit", limit] if limit else [])]
-        command = f"{shlex.join(['ansible-playbook', *options])} quorate.swarm.{playbook}"
-        if playbook in _READERS and (copy := self._used_copy()):
-            command += f" {as_options({'swarm_data_use_copy': copy})}"
-        return command + after_mark.removeprefix(playbook)
 
     @functools.cached_property
     def _files(self) -> dict[str, t.Mapping[str, t.Any]]:

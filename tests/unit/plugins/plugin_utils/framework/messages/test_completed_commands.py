@@ -13,12 +13,16 @@ from ansible import context
 from ansible.cli.playbook import PlaybookCLI
 from ansible.parsing.dataloader import DataLoader
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.ad_hoc import ad_hoc_command
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime.printed_commands import PrintedCommands
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.module_options import with_variable_names
 
-UNLOCK = "ansible-playbook quorate.swarm.unlock"
+UNLOCK = say.playbook("unlock")
+
+
+def complete(commands, text):
+    return render(text, RenderContext(commands=commands))
 
 
 def parsed(command):
@@ -46,9 +50,9 @@ def _commands(monkeypatch):
     ],
 )
 def test_a_pasted_command_has_the_options_of_the_run(commands, options):
-    printed = commands(options).complete(UNLOCK)
+    printed = complete(commands(options), UNLOCK)
     assert parsed(printed) == parsed(f"{UNLOCK} {options}")
-    assert commands(options).complete(printed) == printed
+    assert complete(commands(options), printed) == printed
 
 
 def test_neither_secrets_nor_consent_are_repeated(commands, tmp_path):
@@ -56,7 +60,7 @@ def test_neither_secrets_nor_consent_are_repeated(commands, tmp_path):
     (tmp_path / "once").write_text("restore_confirmed: true")
     options = f"-i /hosts -e @{tmp_path}/site -e @{tmp_path}/once --ssh-common-args='-o ProxyCommand=x hunter2'"
     extra = {"ansible_user": "admin", "ansible_password": "hunter2", "swarm_data_repository": "rest://a:hunter2@b"}
-    printed = commands(options, **extra).complete(UNLOCK)
+    printed = complete(commands(options, **extra), UNLOCK)
     assert parsed(printed)["extra_vars"] == [f"@{tmp_path}/site", "ansible_user=admin"] and "hunter2" not in printed
 
 
@@ -64,49 +68,39 @@ def test_the_files_of_an_awx_job_are_not_named(commands, tmp_path, monkeypatch):
     monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", str(tmp_path))
     (tmp_path / "extravars").write_text("swarm_managers_group: blue")
     options = f"-i {tmp_path}/inventory -e @{tmp_path}/extravars --private-key {tmp_path}/key -l m1"
-    printed = commands(options, swarm_managers_group="blue").complete(UNLOCK)
+    printed = complete(commands(options, swarm_managers_group="blue"), UNLOCK)
     assert parsed(printed) == parsed(f"{UNLOCK} -i YOUR_INVENTORY -e swarm_managers_group=blue -l m1")
 
 
 def test_only_a_playbook_that_restores_gets_the_secondary_repository(commands):
     commands("")
     run = PrintedCommands(SimpleNamespace(), {}, lambda: "offsite")
-    printed = run.complete("ansible-playbook quorate.swarm.restore_data -e restore_data=db")
+    printed = complete(run, say.playbook("restore_data", {"restore_data": "db"}))
     assert parsed(printed)["extra_vars"] == ["swarm_data_use_copy=offsite", "restore_data=db"]
-    assert run.complete("ansible-playbook quorate.swarm.backup_data") == "ansible-playbook quorate.swarm.backup_data"
+    assert complete(run, say.playbook("backup_data")) == "ansible-playbook quorate.swarm.backup_data"
 
 
-def test_only_the_messages_of_a_result_change(commands):
-    result = commands("-i /hosts").complete_result({"found": [{"remedy": UNLOCK, "dump": UNLOCK}]})
-    assert result == {"found": [{"remedy": "ansible-playbook -i /hosts quorate.swarm.unlock", "dump": UNLOCK}]}
+def test_the_same_words_in_a_quotation_or_in_the_users_own_command_stay(commands):
+    run = commands("-i /hosts")
+    for text in (str(UNLOCK), say.quoted(UNLOCK), say.text("the dump command is {}", str(UNLOCK))):
+        assert complete(run, text) == text
 
 
-def test_an_ad_hoc_command_gets_the_options_where_it_is_built(commands):
-    run = commands("-i /hosts -l blue")
-    with run.for_ad_hoc_commands():
-        assert ad_hoc_command("m1", "id") == "ansible -i /hosts m1 --become -a id"
-    assert ad_hoc_command("m1", "id") == "ansible m1 --become -a id"
-    assert run.complete("sudo -u ansible rsync -a x y failed") == "sudo -u ansible rsync -a x y failed"
-
-
-@pytest.mark.parametrize(
-    "text",
-    ["/srv/shared_volumes/a", "shared_volumes/a", "shared_volumes.tar", "volume shared_volumes", "/my shared_volumes"],
-)
-def test_a_path_or_name_that_is_spelt_like_an_option_stays(text):
-    message = with_variable_names(f"Cannot read {text}. Set shared_volumes=/srv.", "restore", ["/my shared_volumes"])
-    assert message == f"Cannot read {text}. Set swarm_shared_volumes=/srv."
+def test_an_ad_hoc_command_gets_the_inventory_but_no_limit(commands):
+    assert (
+        complete(commands("-i /hosts -l blue"), say.ad_hoc("m1", "id -u")) == "ansible -i /hosts m1 --become -a 'id -u'"
+    )
 
 
 def test_a_file_with_the_choices_for_one_run_does_not_reach_the_next(commands, tmp_path):
     (tmp_path / "once").write_text("restore_lost_managers: [m2]")
-    completed = commands(f"-i /hosts -e @{tmp_path}/once").complete
-    assert parsed(completed("ansible-playbook quorate.swarm.restore"))["extra_vars"] == []
-    assert parsed(completed(UNLOCK))["extra_vars"] == [f"@{tmp_path}/once"]
+    run = commands(f"-i /hosts -e @{tmp_path}/once")
+    assert parsed(complete(run, say.playbook("restore")))["extra_vars"] == []
+    assert parsed(complete(run, UNLOCK))["extra_vars"] == [f"@{tmp_path}/once"]
 
 
 def test_the_groups_of_a_wrapper_role_are_repeated(commands):
     commands("-i /hosts")
     variables = {"swarm_managers_group": "masters", "swarm_workers_group": "swarm_workers"}
-    printed = PrintedCommands(SimpleNamespace(_loader=DataLoader()), variables).complete(UNLOCK)
+    printed = complete(PrintedCommands(SimpleNamespace(_loader=DataLoader()), variables), UNLOCK)
     assert parsed(printed)["extra_vars"] == ["swarm_managers_group=masters"]

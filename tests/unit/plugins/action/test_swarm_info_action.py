@@ -49,6 +49,7 @@ class Runner(swarm_info.ActionModule):
             action=f"quorate.swarm.{action}", args=args, timeout=0, async_val=0, delegate_to=None, check_mode=False
         )
         self._task.no_log = False
+        self._task.loop = None
         self.resets: list[str] = []
         shell = SimpleNamespace(tmpdir="/tmp/x")
         self._connection: Any = SimpleNamespace(_shell=shell, reset=lambda: self.resets.append("reset"))

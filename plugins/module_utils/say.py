@@ -46,10 +46,10 @@ def capitalized(clause: str) -> str:
     """Begin a clause with a capital letter, unless it begins with a typed name, a command or a quotation."""
     if not isinstance(clause, Message):
         return clause[:1].upper() + clause[1:]
-    parts = [part for part in clause.parts if part]
-    if not parts or clause.kind not in (Kind.TEXT, Kind.REASON, Kind.SWARM, Kind.SWITCH):
+    if clause.kind not in (Kind.TEXT, Kind.REASON, Kind.SWARM, Kind.SWITCH):
         return clause
-    return clause.with_parts([capitalized(parts[0]), *parts[1:]])
+    first = next((index for index, part in enumerate(clause.parts) if part), None)
+    return clause.with_parts(capitalized(part) if index == first else part for index, part in enumerate(clause.parts))
 
 
 def warning(wording: Wording) -> str:

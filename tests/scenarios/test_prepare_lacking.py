@@ -28,7 +28,6 @@ def test_an_outage_on_hosts_without_the_libraries(lab_factory, playbook, module)
         positions = {name: module(lab, name, "swarm_info")["state_directory"]["raft"] for name in ("m1", "m2")}
         scene = Scene(lab, playbook)
         usual = scene.findings().keys()
-        assert "not checked" not in scene.lines
         purge(lab, "python3-dnspython", *lab.hosts)
         lab.host("m1").run("cp -a /usr/lib/python3/dist-packages/crc32c* /srv")
         purge(lab, "python3-crc32c", *lab.hosts)
@@ -38,7 +37,9 @@ def test_an_outage_on_hosts_without_the_libraries(lab_factory, playbook, module)
             assert stored["problems"] == []
             assert stored["raft"]["last_index"] >= before["last_index"]
         assert scene.findings().keys() <= usual
-        assert "dnspython is not installed" in scene.lines
+        run = playbook(lab, "health", {"health_fail_on": "never"})
+        assert "names of services were not checked: dnspython is not installed" in run.stdout + run.stderr
+        assert REMEDY in run.stdout + run.stderr
 
         started = [engine_started(host) for host in lab.hosts.values()]
         for name in ("backup", "verify_backup", "repair"):

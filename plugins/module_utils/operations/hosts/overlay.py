@@ -24,7 +24,7 @@ from ...engine.survey import Survey, survey
 from ...errors import EngineError, SwarmError
 from ...host import journal
 from ...host.daemon_config import read_config
-from ...host.network import firewall
+from ...host.network import embedded_dns, firewall
 from ...module import Host
 from ...results.info import GOSSIP_PORT
 from ...results.overlay import AbsentPeer, OverlayInfo, OverlayNetwork
@@ -133,6 +133,8 @@ def _with_services(host: Host, seen: OverlayInfo) -> OverlayInfo:
         needs_ipvs = needs_ipvs or found.has_virtual_ip or network.ingress
         if found.not_checked:
             not_checked.append(found.not_checked)
+    if not embedded_dns.HAS_DNSPYTHON and any(not network.ingress for network in networks):
+        host.warn("The names of services were not checked: dnspython is not installed. Run quorate.swarm.prepare.")
     seen = dataclasses.replace(seen, checked_at=checked_at, networks=networks, not_checked=not_checked)
     if not any(network.mtu for network in networks):  # the engine may run on another host, or this user is not root
         return seen

@@ -86,7 +86,7 @@ class ActionModule(PrivateAction):
         answer.pop("invocation", None)  # it has the passwords
         has_searched = options.get("directory") or (is_path(archive) and is_latest(os.path.basename(archive)))
         if has_searched and answer.get("error") == CopyFailed.kind:
-            answer["msg"] = f"{answer['msg']} {_location_hint(here, to)}"
+            answer["msg"] += " " + _location_hint(here, to)
         if not archive or answer.get("failed"):
             return {**result, **answer}
         found = decode(FetchedArchive, answer)
@@ -128,12 +128,12 @@ class ActionModule(PrivateAction):
 
 
 def _location_hint(here: str, to: str) -> str:
-    """Backups are written on the managers, but by default an archive is taken from the controller."""
+    """Say on which host the archive was sought. By default that is the controller, although managers write them."""
     if here != "localhost":
         return f"That directory is on {here}."
     if to in ("", "localhost"):
         return "That directory is on the controller."
-    return f"That directory is on the controller. To look on {to}, add {say.options({'swarm_archive_on': to})}"
+    return f"That directory is on the controller. To look on {to}, add " + say.options({"swarm_archive_on": to})
 
 
 def _with_controller_paths(options: Json, archive: str) -> Json:

@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive.manifest imp
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, SwarmError
+from ansible_collections.quorate.swarm.plugins.module_utils.message import masked
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import is_past
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.backups import check
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import ArchiveInfo
@@ -69,4 +70,5 @@ def _inspect(directory: HostDirectory, name: str, settings: Settings, only_manif
             return ArchiveInfo(path, size=0, good=False, problem=str(error), error=kind, manifest=None)
         verify = functools.partial(check.contents_of, level="files", unlock_keys=(), folder=folder)
         found = check.entry_of(describe(plain), None if only_manifest else verify, allow_foreign=False)
-    return dataclasses.replace(found, path=path, problem=found.problem and found.problem.replace(str(plain), path))
+    problem = found.problem and masked(found.problem, lambda text: text.replace(str(plain), path))
+    return dataclasses.replace(found, path=path, problem=problem)

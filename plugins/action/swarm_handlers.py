@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
@@ -35,12 +36,12 @@ class ActionModule(ActionBase):
         notified = {name for task in tasks for name in _as_list(task.get("notify")) if "{{" not in name}
         if notified - known:
             cause = f"it notifies handlers that this play does not have: {', '.join(sorted(notified - known))}"
-            remedy = "Put them in a file, and add -e maintain_handlers=FILE"
+            remedy = "Put them in a file, and add " + say.options({"maintain_handlers": "FILE"})
             return {**result, **failure(Refused(f"use {args['tasks_file']}", cause, remedy))}
         return {**result, "notified": sorted(notified)}
 
     def _read(self, path: Path, seen: set[Path]) -> t.Iterator[dict[str, t.Any]]:
-        """The tasks and blocks of a file, and of the files that it includes by a fixed name."""
+        """Yield the tasks and blocks of a file, and of the files that it includes by a fixed name."""
         seen.add(path)
         for task in _flattened(self._loader.load_from_file(str(path))):
             yield task
@@ -68,7 +69,7 @@ def _as_list(names: t.Any) -> list[str]:
 
 
 def _names(handlers: t.Iterable[t.Any]) -> t.Iterator[str]:
-    """Every name by which these handlers, or the handlers in these blocks, can be notified."""
+    """Yield every name by which these handlers, or the handlers in these blocks, can be notified."""
     for handler in handlers:
         if hasattr(handler, "block"):
             yield from _names(handler.block)

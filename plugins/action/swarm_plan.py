@@ -186,7 +186,7 @@ class ActionModule(ActionBase):
     def _hosts(
         self, operation: str, scope: Scope, task_vars: t.Mapping[str, t.Any], *, has_delegates: bool
     ) -> list[str]:
-        """The hosts whose results the phase reads."""
+        """Return the hosts whose results the phase reads."""
         if scope is not Scope.PLAY:
             return [task_vars["inventory_hostname"]]
         strategy = ansible_internals.nonlinear_strategy(self)
@@ -258,7 +258,7 @@ def find_phase(operation: str, name: str) -> PlannerPhase:
 def _results(
     operation: str, names: t.Iterable[str], variables: t.Mapping[str, Json], delegates: t.Sequence[str]
 ) -> dict[str, dict[str, RawResult]]:
-    """The results that the hosts have registered, by short name and host, without the hosts that skipped a task."""
+    """Collect the registered results, by short name and host, without the hosts that skipped a task."""
     by_name = {}
     for name in names:
         results = {host: known.get(name, NO_ANSWER) for host, known in variables.items()}

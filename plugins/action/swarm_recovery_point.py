@@ -15,6 +15,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json, encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, SwarmError, failure
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
@@ -106,14 +107,14 @@ class ActionModule(ActionBase):
                 _repository_for(args["step"], settings), needs_all_points=_needs_all_points(args["step"], settings)
             )
             for warning in () if self._task.check_mode else catalog.tidy():
-                self._display.warning(printable(warning))
+                self._display.warning(str(printable(warning)))
             answer = self._run_step(catalog, args, settings)
             return dict(encode(answer))
         except SwarmError as error:
             return failure(error)
         except OSError as error:
             remedy = "Check the path, its permissions and the free space on the controller"
-            return failure(SwarmError("use swarm_data_repository", str(error), remedy))
+            return failure(SwarmError("use swarm_data_repository", say.quoted(error), remedy))
 
     def _run_step(self, catalog: Catalog, args: Json, settings: Settings) -> object:
         step = args["step"]
@@ -152,7 +153,7 @@ class ActionModule(ActionBase):
             records = [decode(VerificationRecord, record, "records") for record in args["records"]]
             recorded = _record(catalog, records, settings, check_mode=check_mode)
             for problem in recorded.problems:
-                self._display.warning(printable(problem))
+                self._display.warning(str(printable(problem)))
             others = other_repositories(settings, catalog.repository)
             readiness = evidence.readiness_after(catalog, args["cluster_ids"], records, others)
             return dataclasses.replace(recorded, readiness=list(readiness))
@@ -176,7 +177,7 @@ def _needs_all_points(step: str, settings: Settings) -> bool:
 
 
 def _known_places(args: Json, settings: Settings) -> set[str]:
-    """The labels of the places at which no repository may be created. One swarm must not replace that of another."""
+    """Return the labels of the places at which no repository may be created. One swarm must not replace that of another."""
     return set() if boolean(settings.get(ALLOW_NEW) or False) else _labels(args["swarms"])
 
 

@@ -59,7 +59,7 @@ class ActionModule(PrivateAction):
 
     @property
     def _caller(self) -> Invocation | None:
-        """How this run was started; None if the schedule is for another host."""
+        """Describe how this run was started; None if the schedule is for another host."""
         return Invocation.current() if self._connection.transport.rpartition(".")[2] == "local" else None
 
     def _default_directory(self, trial: ScheduleTrial) -> str:

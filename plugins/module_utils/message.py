@@ -105,6 +105,15 @@ def walk(text: str) -> t.Iterator[str]:
             yield from walk(part)
 
 
+def masked(text: str, mask: t.Callable[[str], str]) -> str:
+    """Apply a function that hides something, such as a secret, and keep the values of a message if possible."""
+    wanted = mask(str(text))
+    if not isinstance(text, Message):
+        return wanted
+    kept = text if text == wanted else text.with_parts(masked(part, mask) for part in text.parts)
+    return kept if kept == wanted else Message.of(Kind.TEXT, wanted, severity=text.severity)
+
+
 def kind_of(text: str) -> Kind:
     return text.kind if isinstance(text, Message) else Kind.TEXT
 

@@ -120,6 +120,7 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from ..module_utils import say
 from ..module_utils.archive import choice
 from ..module_utils.archive.listing import describe, renamed_archives
 from ..module_utils.archive.manifest import ENCRYPTED, cluster_of_name
@@ -151,16 +152,16 @@ def encrypt(host: Host, archive: Path, target: Path) -> None:
         raise CopyFailed(
             f"encrypt {archive}",
             "age is not installed",
-            "Install age on this host, or run quorate.swarm.prepare with -e prepare_programs=age",
+            "Install age on this host, or run quorate.swarm.prepare with " + say.options({"prepare_programs": "age"}),
         )
     words = [word for recipient in host.params["recipients"] for word in ("--recipient", recipient)]
     status, dummy, stderr = host.run(["age", "--encrypt", *words, "--output", str(target), str(archive)])
     if status:
-        raise CopyFailed(f"encrypt {archive}", stderr.strip(), "Correct the recipients")
+        raise CopyFailed(f"encrypt {archive}", say.quoted(stderr.strip()), "Correct the recipients")
 
 
 def transfer_name(archive: Path) -> str:
-    """The name under which a file is passed on. It ends in .age if the file has to be decrypted."""
+    """Return the name under which a file is passed on. It ends in .age if the file has to be decrypted."""
     found = format_of(archive)
     if found is Format.AGE and archive.suffix != ENCRYPTED:
         return archive.name + ENCRYPTED

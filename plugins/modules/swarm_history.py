@@ -235,7 +235,7 @@ def read_archive(host: Host, path: str, keys: list[bytes], *, at: str | None = N
 
 
 def own_keys(host: Host) -> list[bytes] | None:
-    """The unlock key of the swarm, if it is autolocked. None if this manager has no leader to ask."""
+    """Return the unlock key of the swarm, if it is autolocked. None if this manager has no leader to ask."""
     try:
         text = host.engine.unlock_key()
     except SwarmError:
@@ -254,7 +254,7 @@ def read(host: Host, directory: Path, keys: list[bytes], *, is_led: bool = False
 
 
 def shown(event: ObjectEvent, show_fields: t.Sequence[str] = ()) -> HistoryEvent:
-    """An event as the module returns it."""
+    """Convert an event for the result."""
     changes = None
     if event.changes is not None:
         changes = {}

@@ -141,7 +141,7 @@ def _change_node(host: Host) -> HoldResult:
         raise Refused(f"hold the tasks of {params['node']}", "the swarm has no such node", "Correct the name or the ID")
     workloads = read_workloads(engine, Policy.from_options(params), here=node.id if node == found.this_node else "")
     impact = impact_of(workloads, [node.id], Event.RESTART)
-    impact.require_data_stays(f"hold the tasks of {node.name}")
+    impact.require_data_stays("hold the tasks of " + node.name)
     needed: set[str] = set()
     for effect in impact.effects:
         if effect.hold or effect.may_stay_dead:

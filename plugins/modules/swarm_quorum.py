@@ -141,6 +141,7 @@ error_details:
 
 import typing as t
 
+from ..module_utils import say
 from ..module_utils.argspec import DOCKER, SETTLE
 from ..module_utils.engine.model import Node
 from ..module_utils.engine.quorum import ideal_spread, managers_by_zone, managers_of, stop_warnings
@@ -181,7 +182,7 @@ def check(host: Host) -> QuorumResult:
     )
     if reasons and not params["report_only"]:
         host.report(result)
-        lines = "".join(f"\n- {reason.message}. {reason.remedy}." for reason in reasons)
+        lines = say.join("", (say.text("\n- {}. {}.", reason.message, reason.remedy) for reason in reasons))
         raise Refused("pass the quorum check", lines)
     return result
 

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils.message import masked
+
 #: The fact in which roles/swarm/tasks/fetch.yml records the source of each temporary copy on a host.
 _SOURCES = "__swarm_archive_sources"
 _ARCHIVE_OPTIONS = ("archive", "compared_with")
@@ -33,5 +35,5 @@ def _replaced(value: t.Any, old: str, new: str, *, in_message: bool) -> t.Any:
     if isinstance(value, list):
         return [_replaced(part, old, new, in_message=in_message) for part in value]
     if in_message and isinstance(value, str) and old in value:
-        return value.replace(old, new)
+        return masked(value, lambda text: text.replace(old, new))
     return value

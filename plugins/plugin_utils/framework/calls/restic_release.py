@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ansible.module_utils import urls
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.parsing.paths import parse_path
 
@@ -32,7 +33,7 @@ _ARCHITECTURES = {
     **{name: name for name in ("ppc64le", "riscv64", "s390x")},
 }
 _ATTEMPTED = "get the restic of prepare_restic"
-_BY_HAND = "Download restic to the controller yourself, and add -e prepare_restic=FILE"
+_BY_HAND = "Download restic to the controller yourself, and add " + say.options({"prepare_restic": "FILE"})
 
 
 def fetch_restic(source: str, sha256: str, machine: str) -> bytes:
@@ -46,7 +47,9 @@ def fetch_restic(source: str, sha256: str, machine: str) -> bytes:
         sha256 = sha256 or CHECKSUMS.get(architecture, "")
     is_url = source.startswith(("https://", "http://"))
     if is_url and not sha256:
-        remedy = "Look up the file in the release's SHA256SUMS, and add -e prepare_restic_sha256=CHECKSUM"
+        remedy = "Look up the file in the release's SHA256SUMS, and add " + say.options(
+            {"prepare_restic_sha256": "CHECKSUM"}
+        )
         raise Refused(_ATTEMPTED, "a download needs a checksum", remedy)
     try:
         content = _download(source) if is_url else Path(parse_path(source)).read_bytes()

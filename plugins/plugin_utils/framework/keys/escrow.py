@@ -16,8 +16,10 @@ from pathlib import Path
 
 from ansible import constants
 
+from ....module_utils import say
 from ....module_utils.encoding import encode
 from ....module_utils.errors import BadEscrow, Refused, WrongKey
+from ....module_utils.message import masked
 from ....module_utils.moment import moment_text
 from ....module_utils.parsing.json_documents import BadJson, parse_json, require_shape
 from ....module_utils.parsing.paths import parse_path
@@ -43,7 +45,7 @@ _TIME = re.compile(r"\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z")
 
 def without_keys(text: str) -> str:
     """Mask the unlock keys in a string of unknown origin, such as a program's error output."""
-    return _KEY.sub("(an unlock key)", text)
+    return masked(text, lambda plain: _KEY.sub("(an unlock key)", plain))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -79,7 +81,7 @@ def entry_of(cluster_id: t.Any, key: t.Any) -> EscrowedKey:
     try:
         found = node_keys.parse_unlock_key(str(key))
     except WrongKey as error:
-        raise BadEscrow(attempted, f"the key is malformed: {error.cause}", error.remedy) from None
+        raise BadEscrow(attempted, t"the key is malformed: {error.cause}", error.remedy) from None
     return EscrowedKey(cluster_id, node_keys.fingerprint(found), moment_text(), None, node_keys.unlock_key_text(found))
 
 
@@ -190,7 +192,9 @@ class ProgramStore:
         if done.returncode:
             error_output = without_keys(done.stderr.strip()) or "no error output"
             raise BadEscrow(
-                attempted, f"exit status {done.returncode}: {error_output}", "Run the program manually for details"
+                attempted,
+                t"exit status {done.returncode}: {say.quoted(error_output)}",
+                "Run the program manually for details",
             )
         return done.stdout
 
@@ -246,7 +250,9 @@ class Escrow:
             known = {entry.fingerprint: entry for entry in held if entry.cluster_id == cluster_id}
             missing = [name for name in fingerprints if name not in known]
             if missing:
-                raise BadEscrow(f"retire {', '.join(missing)}", f"the escrow has no such key of swarm {cluster_id}")
+                raise BadEscrow(
+                    f"retire {', '.join(missing)}", t"the escrow has no such key of {say.swarm(cluster_id)}"
+                )
             return _with_retirement(
                 held, [known[name] for name in fingerprints if not known[name].retired], moment_text()
             )

@@ -53,7 +53,7 @@ class EscrowedCall:
         except BadEscrow as error:
             if not options.get("unlock_keys"):
                 raise
-            Display().warning(say.text(t"{error} Only the given unlock keys are tried."))
+            Display().warning(f"{error} Only the given unlock keys are tried.")
             return self.execute(options)
         options = self._with_keys(options, entries)
         can_store = self.cluster_id != ANY_SWARM and not self.is_async
@@ -140,7 +140,7 @@ class EscrowedCall:
                 self.escrow.add(self.cluster_id, [key], in_use=True, check=self.check)
             except SwarmError as error:
                 result.update(failure(error))
-                result["msg"] += f" Only the swarm has the key {fingerprint}: run this again."
+                result["msg"] += say.text(t" Only the swarm has the key {say.key(fingerprint)}: run this again.")
             else:
                 result["changed"] = result.get("changed") or not self.check
                 if options.get("keep_key_file") is False and not self.check:
@@ -157,11 +157,11 @@ class EscrowedCall:
                 escrow.add(self.cluster_id, [key], in_use=True)
                 result.update(escrowed=True, changed=True)
             except SwarmError as error:
-                Display().warning(say.text(t"{error} {kept_key.NOT_STORED}"))
+                Display().warning(f"{error} {kept_key.NOT_STORED}")
         return _masked(result)
 
     def _discard_key_file_copy(self, options: Json, key: str) -> None:
-        """The module has kept the copy, because the key was not stored yet. The old key must not keep opening the store."""
+        """Delete the copy of the key file that the module kept until the key was stored. The old key opens it."""
         changed = {"keep_key_file": False, "unlock_keys": [key], "current_fingerprint": None, "return_key": False}
         self.execute({**_read_only(options), **changed})
 

@@ -20,8 +20,8 @@ from ..planning.outcome import Outcome
 from ..planning.plan import CHECK_HEALTH, NO_ANSWER, Play
 from ..planning.swarms import Swarm, hosts_of, swarms_of
 
-ROTATE_KEY = "ansible-playbook quorate.swarm.rotate_unlock_key"
-STORE_KEY = f"{ROTATE_KEY} -e rotate_unlock_key_policy=never"
+ROTATE_KEY = say.playbook("rotate_unlock_key")
+STORE_KEY = say.playbook("rotate_unlock_key", {"rotate_unlock_key_policy": "never"})
 SET_ESCROW = (
     "In the inventory, set swarm_escrow_file to the path of a new file on the controller, and give the run a vault "
     "password, which encrypts it. For a secrets manager, set swarm_escrow_program instead"
@@ -59,61 +59,66 @@ class Rotation:
 
     def describe_change(self, *, check: bool = False) -> str:
         verb = "would be" if check else "was"
+        previous = say.key(self.previous)
+        current = say.key(self.current)
         if self.change == "rotate":
-            return f"the key {verb} rotated from {self.previous}{'' if check else f' to {self.current}'}"
+            return say.text(t"the key {verb} rotated from {previous}{'' if check else ' to ' + current}")
         if self.change == "enable":
-            return f"autolock {verb} switched on{'' if check else f', with the key {self.current}'}"
+            return say.text(t"autolock {verb} switched on{'' if check else ', with the key ' + current}")
         if self.change == "disable":
-            return f"autolock {verb} switched off; the last key was {self.previous}"
-        if self.current is None:
-            return "autolock is off, and stays off"
-        return f"the key is {self.current}, as before"
+            return say.text(t"autolock {verb} switched off; the last key was {previous}")
+        return (
+            "autolock is off, and stays off" if self.current is None else say.text(t"the key is {current}, as before")
+        )
 
     def describe_verification(self, *, check: bool) -> str:
         """Describe the key files and the older keys after a successful run."""
         if check:
             return "nothing was changed"
-        state = f"opens only with {self.current}" if self.current else "is not encrypted"
-        verified = f"the key file of {', '.join(self.hosts)} {state}"
+        state = "opens only with " + say.key(self.current) if self.current else "is not encrypted"
+        verified = f"the key file of {', '.join(self.hosts)} " + state
         if self.missing:
-            return say.prefixed(f"{verified}; ", say.warning(self.describe_absence()))
-        return f"{verified}; {' and '.join(self.older)} retired" if self.older else verified
+            return say.prefixed(t"{verified}; ", say.warning(self.describe_absence()))
+        return say.text(t"{verified}; {self._older_keys()} retired") if self.older else verified
 
     def describe_absence(self) -> str:
         """Say what the managers need that did not take part."""
-        absence = f"{', '.join(self.missing)} did not take part"
+        absence = say.join(", ", self.missing) + " did not take part"
         if self.older:
-            absence += (
-                f", and may need {' and '.join(self.older)} from the escrow to come back; run this again afterwards"
+            absence += say.text(
+                t", and may need {self._older_keys()} from the escrow to come back; run this again afterwards"
             )
         if any(info.state == "locked" for info in self.swarm.infos.values()):
-            absence += ". To unlock: ansible-playbook quorate.swarm.unlock"
+            absence += ". To unlock: " + say.playbook("unlock")
         return absence
+
+    def _older_keys(self) -> str:
+        return say.join(" and ", map(say.key, self.older))
 
     def verdict(self, *, check: bool) -> str:
         """Say what has become of the key, and which managers use it."""
-        swarm = f"swarm {self.swarm.cluster_id}"
+        swarm = say.swarm(self.swarm.cluster_id)
         verb = "would be" if check else "was"
         if self.change == "rotate":
-            sentence = f"The unlock key of {swarm} {verb} rotated from {self.previous}"
-            sentence += "" if check else f" to {self.current}"
+            sentence = say.text(t"The unlock key of {swarm} {verb} rotated from {say.key(self.previous)}")
+            sentence += "" if check else " to " + say.key(self.current)
         elif self.change == "enable":
-            sentence = f"Autolock {verb} switched on for {swarm}"
-            sentence += "" if check else f", with the unlock key {self.current}"
+            sentence = f"Autolock {verb} switched on for " + swarm
+            sentence += "" if check else ", with the unlock key " + say.key(self.current)
         elif self.change == "disable":
-            sentence = f"Autolock {verb} switched off for {swarm}"
+            sentence = f"Autolock {verb} switched off for " + swarm
         elif self.problem:
-            return f"The unlock key of {swarm} {'MAY have changed' if self.was_requested else 'was NOT changed'}."
+            return say.text(
+                t"The unlock key of {swarm} {'MAY have changed' if self.was_requested else 'was NOT changed'}."
+            )
         elif self.current:
-            sentence = f"The unlock key of {swarm} is still {self.current}"
+            sentence = say.text(t"The unlock key of {swarm} is still {say.key(self.current)}")
             sentence += "" if check else ", and is in the escrow"
         else:
-            return f"Autolock is off for {swarm}, so there is no unlock key to rotate."
+            return say.text(t"Autolock is off for {swarm}, so there is no unlock key to rotate.")
         if self.problem:
-            return f"{sentence}, but the run has FAILED."
-        if check or not self.current:
-            return f"{sentence}."
-        return f"{sentence}. It was tested on {', '.join(self.hosts)}."
+            return sentence + ", but the run has FAILED."
+        return sentence + ("." if check or not self.current else f". It was tested on {', '.join(self.hosts)}.")
 
 
 def new_rotations(infos: HostInfos, options_of: t.Callable[[Swarm], RotateUnlockKeyOptions]) -> list[Rotation]:
@@ -168,12 +173,12 @@ def verification_failures(
         if result is None:
             reasons.append(say.text(t"{host}: {outcome.cause}"))
         elif result.unlock_key_fingerprint != current:
-            reasons.append(f"{host}: its engine reports a different key, {result.unlock_key_fingerprint}")
+            reasons.append(f"{host}: its engine reports a different key, " + say.key(result.unlock_key_fingerprint))
         elif not result.key_file.proven:
-            opened_by = ", ".join(result.key_file.opened_by) or "no key that was tried"
-            state = f"opens with {opened_by}" if result.key_file.sealed else "is not encrypted"
-            expected = f"only {current} should open it" if current else "autolock is off"
-            reasons.append(f"{host}: its key file {state}, although {expected}")
+            opened_by = say.join(", ", map(say.key, result.key_file.opened_by)) or "no key that was tried"
+            state = "opens with " + opened_by if result.key_file.sealed else "is not encrypted"
+            expected = say.text(t"only {say.key(current)} should open it") if current else "autolock is off"
+            reasons.append(say.text(t"{host}: its key file {state}, although {expected}"))
     return reasons
 
 
@@ -204,13 +209,13 @@ def _select_managers(rotation: Rotation, options: RotateUnlockKeyOptions) -> str
         if {node.id, node.hostname, *node.places, *info.aliases}.isdisjoint(options.missing_managers):
             unlisted.append(host or node.id)
             if not host and voter_in_place_of(node, nodes):
-                problems.append(f"manager {node.name}: another manager answers at its raft address")
+                problems.append(say.text(t"manager {node.name}: another manager answers at its raft address"))
                 remedy = say.text(t"To see how to remove that stale entry, run: {CHECK_HEALTH.command}")
                 continue
             reason = "the swarm reports it as unreachable" if info.state == "manager" else info.why
-            problems.append(f"manager {node.name}: {reason if host else 'it is not a host of this play'}")
+            problems.append(say.text(t"manager {node.name}: {reason if host else 'it is not a host of this play'}"))
             if info.state == "locked":
-                remedy = "Unlock it first: ansible-playbook quorate.swarm.unlock"
+                remedy = "Unlock it first: " + say.playbook("unlock")
             elif host:
                 remedy = "Bring it back first"
     rotation.hosts.sort()
@@ -218,7 +223,7 @@ def _select_managers(rotation: Rotation, options: RotateUnlockKeyOptions) -> str
         return ""
     option = say.options({"rotate_unlock_key_missing_managers": ",".join([*options.missing_managers, *unlisted])})
     return say.text(
-        t"{'; '.join(problems)}. {remedy}. To rotate without it, which leaves it with the old key, add {option}"
+        t"{say.join('; ', problems)}. {remedy}. To rotate without it, which leaves it with the old key, add {option}"
     )
 
 
@@ -229,7 +234,7 @@ def _record_initial_key(rotation: Rotation, play: Play) -> str:
     facts = if_returned(outcome, UnlockKeyFacts)
     rotation.previous = rotation.current = facts.unlock_key_fingerprint if facts else None
     if outcome.value is None:
-        return f"nothing was changed: {host}: {outcome.cause}"
+        return f"nothing was changed: {host}: " + outcome.cause
     checked = {**outcomes, **play.outcomes("copied", UnlockKeyResult)}
     failures = verification_failures(checked, [name for name in rotation.hosts if name in checked], rotation.current)
     if failures:
@@ -295,7 +300,7 @@ def _check_retirement(rotation: Rotation, play: Play) -> str:
     """Check that the old keys were retired."""
     retirement = play.outcomes("retired", EscrowResult).get(str(rotation.swarm.host))
     if retirement and retirement.cause:
-        return f"{rotation.describe_change()}: {retirement.cause}"
+        return say.text(t"{rotation.describe_change()}: {retirement.cause}")
     return ""
 
 

@@ -18,6 +18,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, match_encrypt_secret, parse_vaulttext, parse_vaulttext_envelope
 from ansible.utils.display import Display
 
+from ....module_utils import say
 from ....module_utils.errors import BadEscrow
 from ....module_utils.host.disk import sync_directory
 from ....module_utils.host.file_lock import try_lock
@@ -64,7 +65,7 @@ class VaultFile:
         try:
             lock = os.open(self.path.with_name(f".{self.path.name}.lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
         except OSError as error:
-            remedy = f"Create the directory: mkdir -p -m 0700 {self.path.parent}"
+            remedy = "Create the directory: " + say.command(t"mkdir -p -m 0700 {self.path.parent}")
             if not isinstance(error, FileNotFoundError):
                 remedy = f"Run Ansible as a user who can write to {self.path.parent} and its lock file"
             raise BadEscrow(attempted, error.strerror or str(error), remedy) from None
@@ -127,7 +128,7 @@ class VaultFile:
         try:
             text = saved_lines(content)
             if not re.fullmatch(r"\$.*|[0-9a-f\n]*", text, re.DOTALL):  # neither its header nor its body
-                remedy = f"If it is the right file, encrypt it: ansible-vault encrypt {self.path}"
+                remedy = "If it is the right file, encrypt it: " + say.command(t"ansible-vault encrypt {self.path}")
                 raise BadEscrow(attempted, "it is not encrypted with Ansible Vault", remedy)
             ciphertext = parse_vaulttext(parse_vaulttext_envelope(text.encode())[0])[0]
         except AnsibleError, UnicodeDecodeError:
@@ -137,7 +138,7 @@ class VaultFile:
         return text.encode()
 
     def _decrypt(self, encrypted: bytes) -> tuple[str, t.Any]:
-        """Returns: the text, and the secret that opens it."""
+        """Decrypt the file. Returns the text, and the secret that opens it."""
         attempted = f"decrypt {self.path}"
         known = self._known_ids(attempted)
         try:
@@ -151,7 +152,7 @@ class VaultFile:
             raise BadEscrow(attempted, cause, remedy) from None
 
     def _encrypting_secret(self) -> tuple[str, t.Any]:
-        """The vault ID to write into the file, and its secret."""
+        """Choose the vault ID to write into the file, and its secret."""
         attempted = f"encrypt {self.path}"
         known = self._known_ids(attempted)
         current = self._read_vault()
@@ -165,7 +166,7 @@ class VaultFile:
         return match_encrypt_secret(self._secrets, encrypt_vault_id=wanted or None)
 
     def _known_ids(self, attempted: str) -> str:
-        """The vault IDs of this run, for messages. Raises BadEscrow when there is none."""
+        """List the vault IDs of this run, for messages. Raises BadEscrow when there is none."""
         if not self._secrets:
             remedy = (
                 "Supply one with --vault-id, --vault-password-file or --ask-vault-pass; in AWX, with a Vault credential"

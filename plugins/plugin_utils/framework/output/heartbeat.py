@@ -93,7 +93,7 @@ class Monitor:
         return "/api/push/" in self.url.path or "status" in dict(parse_qsl(self.url.query))
 
     def _request(self, signal: Signal, message: str) -> tuple[str, bytes | None]:
-        """The address, and the body if it is a POST."""
+        """Return the address, and the body if it is a POST."""
         url = self.url._replace(netloc=self.url.netloc.rpartition("@")[2], fragment="")
         if self.variable == FAILURE_VARIABLE:
             return url.geturl(), None if self._reads_query else message.encode(errors="replace")
@@ -159,7 +159,7 @@ def monitor_for(urls: MonitorUrls, signal: Signal) -> Monitor | None:
 
 
 def _connection_problem(error: Exception) -> str:
-    """The operating system's message for an error. The exception's own text may contain the URL."""
+    """Return the operating system's message for an error. The exception's own text may contain the URL."""
     cause = error.reason if isinstance(error, URLError) else error
     if isinstance(cause, TimeoutError):
         return f"no answer within {TIMEOUT} s"

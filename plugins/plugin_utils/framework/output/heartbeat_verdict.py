@@ -38,7 +38,7 @@ OPERATIONS = {
 
 
 def failure_reason(operation: str, hosts: t.Mapping[str, Variables], active: t.Container[str]) -> str:
-    """Return an empty string only if the role's report has no failure, and each host that began has finished.
+    """Say why the run has failed. That is empty only if the role's report has no failure, and each host that began has finished.
 
     Args:
         operation: The role.
@@ -83,7 +83,7 @@ def is_served(operation: str, hosts: t.Mapping[str, Variables], monitored: t.Ite
 
 
 def _current_report(names: Registered, known: Variables) -> Variables | None:
-    """The report of this run of the role; None if there is none, or it is left from an earlier use."""
+    """Return the report of this run of the role; None if there is none, or it is left from an earlier use."""
     plan = known.get(names.plan, {})
     report = known.get(names.report)
     if not isinstance(report, t.Mapping) or "decided_at" not in report or "decided_at" not in plan:
@@ -92,7 +92,7 @@ def _current_report(names: Registered, known: Variables) -> Variables | None:
 
 
 def _last_error(operation: str, known: Variables) -> str:
-    """The last error among the registered results.
+    """Return the last error among the registered results.
 
     Variables are in the order of their tasks, and the role has gone on after any earlier error.
     """

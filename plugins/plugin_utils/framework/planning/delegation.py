@@ -18,12 +18,12 @@ _OPERATIONS = frozenset({"bring_nodes_back", "move_manager", "recover_quorum", "
 
 
 def requested(operation: str, task_vars: t.Mapping[str, t.Any]) -> list[str]:
-    """The delegates of the running role."""
+    """Return the delegates of the running role."""
     return list(task_vars.get("__swarm_delegates", ())) if operation in _OPERATIONS else []
 
 
 def answers(name: str, variables: t.Iterable[t.Mapping[str, t.Any]], delegates: t.Container[str]) -> Json:
-    """The latest result of each delegate for a name such as `info`, from the variables of the hosts that run the tasks."""
+    """Return the latest result of each delegate for a name such as `info`, from the variables of the hosts that run the tasks."""
     results = (
         result for known in variables for result in known.get(f"__swarm_{name}_delegated", {}).get("results", ())
     )

@@ -21,10 +21,10 @@ SILENT_STATES = ("unreachable", "failed")
 #: What Ansible's ssh connection says, and what sudo itself says on a local one.
 _BECOME_PASSWORD = re.compile(r"(Missing|Incorrect) \w+ password|sudo: a password is required")
 _NO_SPACE = re.compile(r"No space left on device|No usable temporary directory")
-FREE_SPACE_SAFELY = (
-    "To free space safely, run journalctl --vacuum-size=100M and docker builder prune, and truncate large *-json.log files. "
-    "If worker/tasks.db is huge, run: ansible-playbook quorate.swarm.repair. "
-    "Do not prune volumes or images, which may be the only copies, and delete nothing in the swarm's state directory"
+FREE_SPACE_SAFELY = say.text(
+    t"To free space safely, run journalctl --vacuum-size=100M and docker builder prune, and truncate large *-json.log files. "
+    t"If worker/tasks.db is huge, run: {say.playbook('repair')}. "
+    t"Do not prune volumes or images, which may be the only copies, and delete nothing in the swarm's state directory"
 )
 _STATE_DESCRIPTIONS = {
     "unreachable": "the host cannot be reached",
@@ -45,7 +45,7 @@ def describe_state(state: str, message: str = "") -> str:
     """Return a host's state as a phrase. The message is that of the task, if it failed."""
     if state == "failed":
         if _BECOME_PASSWORD.search(message):
-            message = f"{message.rstrip('.')}; give it with -K, or in ansible_become_password"
+            message = message.rstrip(".") + "; give it with -K, or in ansible_become_password"
         return say.text(t"its state could not be read ({message or 'no answer'})")
     return _STATE_DESCRIPTIONS.get(state, state)
 
@@ -93,7 +93,9 @@ class HostInfo:
     def why(self) -> str:
         """The state as a phrase, to explain why an operation cannot use the host."""
         if self.has_full_disk:
-            return f"no module can start there, because a disk is full (see df -h and df -i. {FREE_SPACE_SAFELY})"
+            return say.text(
+                t"no module can start there, because a disk is full (see df -h and df -i. {FREE_SPACE_SAFELY})"
+            )
         return describe_state(self.state, self.outcome.message)
 
     @property
@@ -158,7 +160,7 @@ class HostInfo:
     @property
     def unstartable(self) -> str:
         """Why the engine would not start again, with the remedy. Empty if no reason is known."""
-        return ". ".join(f"{problem.message}. {problem.remedy}" for problem in self.facts.start_problems or ())
+        return say.join(". ", (problem.message + ". " + problem.remedy for problem in self.facts.start_problems or ()))
 
 
 HostInfos = t.Mapping[str, HostInfo]

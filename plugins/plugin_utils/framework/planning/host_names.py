@@ -27,7 +27,7 @@ def matching(typed: t.Iterable[str], known: t.Collection[str]) -> list[str]:
 
 
 def hosts_named(typed: t.Iterable[str], infos: HostInfos) -> list[str]:
-    """The hosts that these inventory names, addresses or node IDs refer to."""
+    """Return the hosts that these inventory names, addresses or node IDs refer to."""
     aliases = {host: {host, info.node_id, *info.aliases} - {""} for host, info in infos.items()}
     names = matching(typed, set().union(*aliases.values()))
     return [host for host in infos if not aliases[host].isdisjoint(names)]

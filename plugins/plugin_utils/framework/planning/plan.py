@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The input (Play) and output (Plan) of a planner. The planners are in plans/, one for each operation."""
+"""The input (Play) and output (Plan) of a planner. Each folder of operations/ has one."""
 
 from __future__ import annotations
 
@@ -196,7 +196,7 @@ class Play:
         return self._host_infos[name]
 
     def _aliases_of(self, host: str) -> list[str]:
-        """The names and addresses by which a swarm may know a host."""
+        """Return the names and addresses by which a swarm may know a host."""
         return [str(alias) for alias in (host, self.inventory(host).ansible_host, self.address_of(host)) if alias]
 
     @property

@@ -102,7 +102,7 @@ class Attendance:
         return cls(own["dropped"], skipped)
 
     def without_steps(self, operation: str) -> t.Sequence[str]:
-        """The hosts that were given no step, because the plan found them unreachable."""
+        """Return the hosts that were given no step, because the plan found them unreachable."""
         return () if operation in _WITHOUT_INSPECTION else self.dropped
 
     def check_managers(self, settings: Settings, hosts: t.Sequence[str]) -> str:

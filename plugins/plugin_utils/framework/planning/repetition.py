@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command that repeats a run with other variables."""
+"""Builds the command that repeats a run with other variables."""
 
 from __future__ import annotations
 
@@ -31,4 +31,4 @@ def repetition(play: Play, variables: t.Mapping[str, object], withdrawn: t.Seque
         else:
             words.append(word)
     set_elsewhere = {name: "false" for name in withdrawn if name not in dropped}  # as in a file of variables
-    return say.text(t"run: {shlex.join(words)} {say.options({**variables, **set_elsewhere})}")
+    return "run: " + say.command(t"{say.words(words)} {say.options({**variables, **set_elsewhere})}")

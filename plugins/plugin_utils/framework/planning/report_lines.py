@@ -14,9 +14,8 @@ from .outcome import Outcome
 from .plan import Plan
 from .swarms import Swarm, strays
 
-_RECOVER = (
-    "Bring the other managers back. If too few are left, print the plan of a recovery: "
-    "ansible-playbook quorate.swarm.recover_quorum"
+_RECOVER = say.text(
+    t"Bring the other managers back. If too few are left, print the plan of a recovery: {say.playbook('recover_quorum')}"
 )
 
 
@@ -28,9 +27,9 @@ def quorum_summary(quorum: QuorumHealth) -> str:
 def quorum_line(info: HostInfo) -> str:
     """Describe the quorum that a host sees, with any problems and their remedies."""
     if info.quorum is None:
-        return f"the state of the quorum is unknown: {info.why}"
-    reasons = (f"{reason.message}: {reason.remedy}" for reason in info.quorum.reasons)
-    return ". ".join([quorum_summary(info.quorum), *reasons])
+        return "the state of the quorum is unknown: " + info.why
+    reasons = (say.text(t"{reason.message}: {reason.remedy}") for reason in info.quorum.reasons)
+    return say.join(". ", [quorum_summary(info.quorum), *reasons])
 
 
 def report_swarms[T](
@@ -44,21 +43,25 @@ def report_swarms[T](
     """
     report = Plan()
     for swarm in swarms:
-        location = f"on {swarm.host}" if swarm.host else f"({', '.join(swarm.infos)})"
-        subject = f"swarm {swarm.cluster_id} {location}"
+        if swarm.host:
+            subject = say.swarm_label(swarm.cluster_id, " on ") + swarm.host
+        else:
+            subject = say.swarm(swarm.cluster_id) + f" ({', '.join(swarm.infos)})"
         outcome = outcomes.get(swarm.host or "")
         if not swarm.problem and outcome and outcome.value is not None:
-            report.lines.append(say.prefixed(f"{subject}: ", describe(outcome.value)))
+            report.lines.append(say.prefixed(t"{subject}: ", describe(outcome.value)))
             continue
         problem = swarm.problem or (outcome.cause if outcome else "") or "the host did not answer"
         if not swarm.host and any(info.state == "quorum_lost" for info in swarm.infos.values()):
-            problem += f". {_RECOVER}"
+            problem += ". " + _RECOVER
         elif not swarm.host and any(info.state == "locked" for info in swarm.infos.values()):
-            problem += ". First unlock the managers: ansible-playbook quorate.swarm.unlock"
-        failure = say.prefixed(f"{subject}: ", say.failed(problem))
+            problem += ". First unlock the managers: " + say.playbook("unlock")
+        failure = say.prefixed(t"{subject}: ", say.failed(problem))
         report.lines.append(failure)
         report.failures.append(failure)
-    report.failures += [f"host {host}: FAILED: {problem}" for host, problem in strays(infos, swarms).items() if problem]
+    report.failures += [
+        f"host {host}: FAILED: " + problem for host, problem in strays(infos, swarms).items() if problem
+    ]
     if not swarms and not report.failures:
         report.failures.append("no swarm was found: no host of this play is a manager")
     return report

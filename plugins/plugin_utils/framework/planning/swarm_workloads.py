@@ -40,12 +40,12 @@ def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Wor
 
 
 def shared_volumes(workloads: Workloads, node_id: str) -> list[str]:
-    """The option shared_volumes for a module that acts on this node from another host, and so cannot see its mounts."""
+    """Return the option shared_volumes for a module that acts on this node from another host, and so cannot see its mounts."""
     return [*workloads.policy.shared, *workloads.shared.get(node_id, ())]
 
 
 def unfinished_move(view: HostInfo) -> Move | None:
-    """The move of data that a manager's swarm has recorded. Raises Refused if that record is unreadable."""
+    """Return the move of data that a manager's swarm has recorded. Raises Refused if that record is unreadable."""
     return Move.of(view.facts.cluster.spec.labels) if view.facts.cluster else None
 
 

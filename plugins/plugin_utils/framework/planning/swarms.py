@@ -12,6 +12,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.engine.quorum import Reason
 from ....module_utils.errors import Refused
@@ -20,7 +21,7 @@ from .host_info import HostInfo, HostInfos
 #: States of a manager that knows no leader.
 LEADERLESS = ("pending", "quorum_lost", "unsettled")
 #: The remedy when no manager has a quorum.
-RECOVER = "If the quorum is lost, first run: ansible-playbook quorate.swarm.recover_quorum"
+RECOVER = "If the quorum is lost, first run: " + say.playbook("recover_quorum")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -90,7 +91,7 @@ def quorate_swarms(attempted: str, infos: HostInfos, *, but: str = "") -> dict[s
     swarms = {swarm.cluster_id: swarm for swarm in swarms_of(others) if swarm.host}
     if not swarms:
         subject = "no other manager" if but else "no manager"
-        raise Refused(attempted, f"{subject} has a quorum ({describe_states(others)})", RECOVER)
+        raise Refused(attempted, t"{subject} has a quorum ({describe_states(others)})", RECOVER)
     return swarms
 
 
@@ -209,4 +210,4 @@ def split_reason(infos: HostInfos) -> str:
 
 def describe_states(infos: HostInfos) -> str:
     """List the state of each host, to explain why none of them can be used."""
-    return "; ".join(f"{host}: {info.why}" for host, info in sorted(infos.items())) or "there is no other host"
+    return say.join("; ", (f"{host}: " + info.why for host, info in sorted(infos.items()))) or "there is no other host"

@@ -10,7 +10,6 @@ import typing as t
 
 from ansible.errors import AnsibleTemplatePluginError
 
-from ....module_utils import say
 lazy from ....module_utils.errors import SwarmError
 
 _PLUGINS = "ansible_collections.quorate.swarm.plugins"
@@ -32,7 +31,7 @@ def in_templates(name: str, module: str) -> t.Callable[..., t.Any]:
         try:
             return function(int(given) if isinstance(given, str) else given, *arguments, **options)
         except SwarmError as error:
-            raise AnsibleTemplatePluginError(say.text(t"quorate.swarm.{name}: {error}")) from error
+            raise AnsibleTemplatePluginError(f"quorate.swarm.{name}: {error}") from error
         except (AttributeError, KeyError, TypeError, ValueError) as error:
             raise AnsibleTemplatePluginError(f"quorate.swarm.{name}: invalid input ({error!r})") from error
 

@@ -9,6 +9,7 @@ import typing as t
 
 from ansible.module_utils.secrets import register_secret
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.parsing.text import trimmed
 from .resolver import Settings
@@ -61,9 +62,9 @@ def missing_password(attempted: str) -> Refused:
     """Return the refusal of a run that would store something outside a manager, and has nothing to encrypt it with."""
     remedy = (
         "Make a password, and keep a copy outside the controller: nothing can be restored without it. This command "
-        f"puts one into a vault, and shows it. Run it in the directory of the inventory. Otherwise each run needs "
-        f"that file as extra variables: {_MAKE_PASSWORD}"
-    )
+        "puts one into a vault, and shows it. Run it in the directory of the inventory. Otherwise each run needs "
+        "that file as extra variables: "
+    ) + say.command("{}", say.literal(_MAKE_PASSWORD))
     return Refused(attempted, f"{PASSWORD} is not set", remedy)
 
 

@@ -49,7 +49,7 @@ def is_wanted(settings: Settings) -> bool:
 
 
 def host_variables(settings: Settings) -> dict[str, t.Mapping[str, t.Any]]:
-    """The variables of each host of the play, not rendered."""
+    """Return the variables of each host of the play, not rendered."""
     hosts = settings.variables["ansible_play_hosts_all"]
     return {host: ansible_internals.raw_host_variables(settings.variables, host) for host in hosts}
 

@@ -29,7 +29,7 @@ _OUTPUTS = {
 
 
 def volatile_refusal(settings: Settings, path: str, instead: str = "Use storage on another host") -> Refused | None:
-    """Why nothing may be stored at a path of the controller; None if it outlives the run, or is empty."""
+    """Return the refusal to store anything at a path of the controller; None if it outlives the run, or is empty."""
     is_job = is_execution_environment(settings.variables)
     if not path or not (is_job or _is_in_installation(path)):
         return None
@@ -60,13 +60,13 @@ def _is_in_installation(path: str) -> bool:
 
 
 def require_persistent(settings: Settings, path: str) -> None:
-    """Raises the Refused of volatile_refusal()."""
+    """Raise Refused if a path of the controller will not outlive the run."""
     if refusal := volatile_refusal(settings, path):
         raise refusal
 
 
 def escrow_refusal(settings: Settings, path: str = "") -> Refused | None:
-    """Why no key may be written to an escrow file, by default swarm_escrow_file. Reading one is always allowed."""
+    """Return any refusal to write a key to an escrow file, by default swarm_escrow_file. Reading one is always allowed."""
     return volatile_refusal(settings, path or settings.get("swarm_escrow_file"), "Use swarm_escrow_program instead")
 
 

@@ -75,7 +75,7 @@ class HostChoice:
 
     @functools.cached_property
     def _subject(self) -> list[str]:
-        """The host that the operation is about, such as restore_host, if there is one."""
+        """Return the host that the operation is about, such as restore_host, if there is one."""
         host = self.settings.get(f"{self.settings.roles[0]}_host")
         return [host] if host in self._groups["all"] else []
 
@@ -102,7 +102,7 @@ class HostChoice:
         return pattern
 
     def _group(self, variable: str, hosts: t.Sequence[str]) -> str:
-        """The group given to the playbook, else the default one if it has hosts, else the one that these hosts name.
+        """Choose the group given to the playbook, else the default one if it has hosts, else the one that these hosts name.
 
         If the operation is about one host, such as restore_host, the inventory variables of that host decide.
         """

@@ -152,7 +152,7 @@ class Settings:
         return self
 
     def for_delegate(self, delegate: str | None) -> t.Self:
-        """A delegated task has the variables of its own host, but acts on the engine of another."""
+        """Return the settings of a delegated task: those of its own host, with the engine of the delegate."""
         hosts = self.variables.get("hostvars", {})
         if not delegate or delegate not in hosts:
             return self
@@ -202,7 +202,7 @@ class Settings:
         return self._read(name)
 
     def _declared(self, name: str) -> list[str]:
-        """What the recovery point of a running restore adds to a list. It is text, and never a template."""
+        """Return what the recovery point of a running restore adds to a list. It is text, and never a template."""
         role = next((candidate for candidate in self.roles if candidate in _POINT_RESULTS), "")
         if not role or name not in DECLARATIONS:
             return []

@@ -41,7 +41,7 @@ def check_extra_vars(settings: Settings) -> None:
 
 
 def _replaced_points(arguments: t.Iterable[str]) -> list[str]:
-    """A problem if a later -e swarm_data_points drops entries of an earlier one, which Ansible would do silently."""
+    """Report it if a later -e swarm_data_points drops entries of an earlier one, which Ansible would do silently."""
     combined: dict[str, t.Any] = {}
     last: dict[str, t.Any] = {}
     for argument in arguments:

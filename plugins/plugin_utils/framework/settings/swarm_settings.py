@@ -150,18 +150,18 @@ class SwarmSettings:
         return clauses
 
     def lent_to_member(self, own: HostSettings) -> Json:
-        """What the steps of a host take from its swarm, because the host does not set it."""
+        """Return what the steps of a host take from its swarm, because the host does not set it."""
         return self._loans(name for name in self._differing(own) if name not in own.stated and name not in PER_HOST)
 
     def lent_to_outsider(self, own: HostSettings) -> Json:
-        """What a host of another swarm takes from this one, because Ansible runs tasks with run_once on any host."""
+        """Return what a host of another swarm takes from this one, because Ansible runs tasks with run_once on any host."""
         return self._loans((WITH_SECRETS | self._differing(own)) - _OF_MACHINE)
 
     def _differing(self, own: HostSettings) -> set[str]:
         return {name for name, value in self.values.items() if own.values[name] != value}
 
     def _loans(self, names: t.Iterable[str]) -> Json:
-        """Return the form that Settings reads. It is part of a result, so a secret is replaced by the host that has it."""
+        """Encode some variables as Settings reads them. It is part of a result, so a secret is replaced by the host that has it."""
         loans = {}
         for name in sorted(names):
             if name in WITH_SECRETS:

@@ -18,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.message import (
     Message,
     Severity,
     kind_of,
+    masked,
     reason_of,
     severity_of,
     walk,
@@ -93,3 +94,12 @@ def test_a_line_in_which_a_secret_was_masked_keeps_its_text_and_its_severity():
     packed = pack({"msg": say.failed(say.node("db") + " has hunter2")})
     masked = unpack({**packed, "msg": "FAILED: db has ********"})["msg"]
     assert (masked, severity_of(masked), typed(masked)) == ("FAILED: db has ********", Severity.ERROR, [])
+
+
+def test_a_secret_is_masked_also_if_it_spans_two_values():
+    def mask(text):
+        return text.replace("hunter2", "***")
+
+    whole = masked(say.node("db") + " has hunter2", mask)
+    assert (whole, typed(whole)) == ("db has ***", [(Kind.NODE, "db")])
+    assert masked(say.node("hunter") + "2", mask) == "***"

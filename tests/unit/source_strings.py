@@ -27,7 +27,13 @@ def said(node: ast.AST) -> str:
 
 def is_message(node: ast.AST) -> bool:
     """Whether a node builds a string that text_of() reads as a whole."""
-    return type(node).__name__ in _TEMPLATES or said(node) in _WORDED
+    return type(node).__name__ in _TEMPLATES or said(node) in _WORDED or _is_joined(node)
+
+
+def _is_joined(node: ast.AST) -> bool:
+    """Whether a node adds a call of say.py to other text."""
+    is_sum = isinstance(node, ast.BinOp) and isinstance(node.op, ast.Add)
+    return is_sum and any(said(side) in _WORDED or _is_joined(side) for side in (node.left, node.right))
 
 
 def text_of(node: ast.AST, constants: dict[str, str]) -> str:
@@ -37,6 +43,8 @@ def text_of(node: ast.AST, constants: dict[str, str]) -> str:
         return _value_of(node.value, constants)
     if said(node) in _WORDED:
         return _said_text(node, constants)
+    if _is_joined(node):
+        return text_of(node.left, constants) + text_of(node.right, constants)
     return node.value if isinstance(node, ast.Constant) and isinstance(node.value, str) else UNKNOWN
 
 

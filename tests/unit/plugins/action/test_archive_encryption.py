@@ -61,7 +61,9 @@ class Site:
     def run(self, name, check=False, host="store", **args):
         kind = importlib.import_module(f"{PLUGINS}.action.{name}").ActionModule
         plugin = kind.__new__(kind)
-        task = SimpleNamespace(action=name, args=args, check_mode=check, delegate_to=host, timeout=0, async_val=0)
+        task = SimpleNamespace(
+            action=name, args=args, check_mode=check, delegate_to=host, timeout=0, async_val=0, loop=None
+        )
         shell = SimpleNamespace(tmpdir=None)
 
         def execute(module_name=name, module_args=None, **more):

@@ -68,6 +68,7 @@ impact:
   returned: success
   type: list
   elements: str
+staying: {description: The sentence in RV(impact) for each task that stays with its data., returned: success, type: dict}
 quarantine:
   description: Where the old state directory is kept, or null if it was not replaced.
   returned: success

@@ -124,6 +124,7 @@ impact:
   returned: when the quorum was lost
   type: list
   elements: str
+staying: {description: The sentence in RV(impact) for each task that stays with its data., returned: when the quorum was lost, type: dict}
 inventory:
   description: The objects of the swarm, by kind (nodes, services, networks, secrets, configs), as names and IDs.
   returned: when RV(outcome) is V(recovered)

@@ -191,6 +191,7 @@ impact:
   returned: success
   type: list
   elements: str
+staying: {description: The sentence in RV(impact) for each task that stays with its data., returned: success, type: dict}
 quarantine: {description: Where the replaced files are kept; null if there are none., returned: success, type: str}
 steps:
   description: The steps that were taken.

@@ -239,6 +239,7 @@ impact:
   returned: success
   type: list
   elements: str
+staying: {description: The sentence in RV(impact) for each task that stays with its data., returned: success, type: dict}
 inventory:
   description: The restored objects, by kind (nodes, services, networks, secrets, configs), as names and IDs.
   returned: success, outside check mode

@@ -31,6 +31,7 @@ class RecoveryFindings:
     """What the checks have found so far. A failure returns it too."""
 
     impact: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    staying: dict[str, str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: see ParkingPlan
     peers: list[Peer] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     dropped: list[UncommittedChange] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 

@@ -22,6 +22,7 @@ class MoveResult:
     data_path_address: str
     impact: list[str]
     steps: list[Step]
+    staying: dict[str, str] = dataclasses.field(default_factory=dict)
     quarantine: str | None = None
     left_data: list[str] = dataclasses.field(default_factory=list)  #: the lines of `impact` that a report repeats
 

@@ -35,6 +35,7 @@ class RecoverResult(ManagerIdentity):
     steps: list[Step]
     moved_from: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     impact: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
+    staying: dict[str, str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     peers: list[Peer] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     dropped: list[UncommittedChange] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
 

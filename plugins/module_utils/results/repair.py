@@ -97,6 +97,7 @@ class RepairResult:
     loss: Loss | None = None
     identity_request: IdentityRequest | None = None
     impact: list[str] = dataclasses.field(default_factory=list)
+    staying: dict[str, str] = dataclasses.field(default_factory=dict)
     quarantine: str | None = None
     steps: list[Step] = dataclasses.field(default_factory=list)
 

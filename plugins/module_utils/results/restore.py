@@ -56,6 +56,7 @@ class RestoreResult(ArchivedSwarm):
     incomplete_services: list[str]
     servers: list[str]
     impact: list[str]
+    staying: dict[str, str]
     guarded_mounts: dict[str, bool]
     manifest: Manifest
     steps: list[Step]

@@ -50,6 +50,7 @@ def swarm_restore(call: Call) -> Json:
         incomplete_services=swarm.get("incomplete_services", []),
         servers=swarm.get("servers", []),
         impact=[],
+        staying={},
         cluster_id=cluster,
         node_id=node,
         address=host["address"],

@@ -280,6 +280,7 @@ class ForceNewCluster:
                 barred=self.revocation.node_ids,
             )
         self.findings.impact = self.parking.lines() if self.parking else []
+        self.findings.staying = self.parking.staying() if self.parking else {}
         self.host.report(self.findings)
 
     def _raft_keys(self, directory: Path) -> RaftKeys:

@@ -74,6 +74,7 @@ class ManagerMove(Recover):
             listen_address=network.listen_address,
             data_path_address=network.data_path_address,
             impact=self.findings.impact or [],
+            staying=self.findings.staying or {},
             left_data=self.parking.left_data() if self.parking else [],
             steps=steps_taken(self.steps),
         )

@@ -116,7 +116,7 @@ class ParkingPlan:
         self._tasks = by_service(self._workloads.tasks)
 
     def _carry_pins(self) -> dict[str, Region]:
-        """The services that have moved with their data since the store was written, each pinned to its new node."""
+        """Pin each service to its new node if it has moved with its data since the store was written, and return those."""
         carried = {}
         for service in filter(self._may_park, self._workloads.services):
             before = constraints_of(service["Spec"])
@@ -135,7 +135,7 @@ class ParkingPlan:
         return carried
 
     def _moved_slot(self, service: Json) -> ParkedSlot | None:
-        """A slot whose service has all its data on a host where the raft store records none of its tasks."""
+        """Return the first slot of a service if all its data is on a host where the raft store records none of its tasks."""
         unpinned = with_constraints(
             service["Spec"], [constraint for constraint in constraints_of(service["Spec"]) if not is_pin(constraint)]
         )
@@ -150,7 +150,7 @@ class ParkingPlan:
         return slots[0] if all(self._arrival(service, slot, hosts[-1]) > pinned_at for slot in slots) else None
 
     def _arrival(self, service: Json, slot: ParkedSlot, host: HostStorage) -> int:
-        """When a host last started a slot, or its data was made the current one there; 0 if it lacks that data."""
+        """Return when a host last started a slot, or its data was made the current one there; 0 if it lacks that data."""
         data = slot.data(service, self._workloads.policy)
         if not self._data(service, slot) or not host.has(data):
             return 0
@@ -158,7 +158,7 @@ class ParkingPlan:
         return max([*chosen, *(container.created for container in host.containers_of(service["ID"], slot.number))])
 
     def _pin_to(self, slot: ParkedSlot, pin: str) -> str:
-        """The constraint that pins a service to a host.
+        """Return the constraint that pins a service to a host.
 
         A node that the store lacks will join with a new ID, so only its host name can be used.
         """
@@ -183,7 +183,7 @@ class ParkingPlan:
         return runs_once and {task.state for task in tasks} == {"running"} and not self._is_marked(service)
 
     def _exited(self, service: Json) -> list[Task]:
-        """The ended tasks of a service whose slots, or nodes if it is global, start again."""
+        """Return the ended tasks of a service whose slots, or nodes if it is global, start again."""
         return clean_exits(service["Spec"], self._tasks[service["ID"]]) if self._starts_exited_servers else []
 
     def _stays_exited(self, service: Json) -> bool:
@@ -300,13 +300,14 @@ class ParkingPlan:
         return found
 
     def lines(self) -> list[str]:
-        """What will happen to the applications."""
+        """Describe what will happen to the applications."""
         idle = self._workloads.nodes.keys() - {host.node_id for host in self._hosts}
         lines = [*self._renaming.lines, *self._pin_lines, *self.impact.with_idle_nodes(idle).lines()]
         here = [host for host in self._hosts if host.hostname == self._here.hostname]  # also as it is about to be
         for effect in self.global_impact.effects:
             if effect.node_id == self._node_id and not any(host.has(effect.data) for host in here):
-                lines.append(f"Global {effect.where}; its task on {self._here.hostname} will start WITHOUT that data")
+                node = say.node(self._here.hostname)
+                lines.append(say.text("Global {}; its task on {} will start WITHOUT that data", effect.where, node))
         for service, parking in self.parked:
             lines += [self._describe_slot(service, slot) for slot in parking.slots if self._data(service, slot)]
         lines += self.left_data()
@@ -324,6 +325,15 @@ class ParkingPlan:
                 )
             )
         return [*lines, *(self._describe_job(service, slot) for service, slot in self._jobs), *self._job_lines()]
+
+    def staying(self) -> dict[str, str]:
+        """Return the line of each task that stays with its data, by the name of the task."""
+        return {
+            f"{service['Spec']['Name']}.{slot.number}": self._describe_slot(service, slot)
+            for service, parking in self.parked
+            for slot in parking.slots
+            if self._data(service, slot) and self._is_data_seen(service, slot) and self._ran_last(service, slot)
+        }
 
     def data_on(self, node_id: str) -> list[str]:
         """Name the local data that services have on a node."""
@@ -346,13 +356,9 @@ class ParkingPlan:
             for slot in parking.slots:
                 last = self._slot(service, slot.number)
                 if last.node != slot.node:
-                    lines.append(
-                        say.warning(
-                            f"{service['Spec']['Name']}.{slot.number} last ran on {last.hostname}. Its newer writes "
-                            f"stay there ({self._data(service, last)}), and are not in its data on {slot.hostname} "
-                            f"({self._data(service, slot)})"
-                        )
-                    )
+                    line = f"{service['Spec']['Name']}.{slot.number} last ran on " + say.node(last.hostname)
+                    line += f". Its newer writes stay there ({self._data(service, last)}), and are not in its data on "
+                    lines.append(say.warning(line + say.node(slot.hostname) + f" ({self._data(service, slot)})"))
         return lines
 
     def _job_lines(self) -> t.Iterator[str]:
@@ -368,7 +374,7 @@ class ParkingPlan:
             if service["ID"] in described or self._workloads.activity(service) is not Activity.RUNNING:
                 continue
             if self._is_left_to_end(service):
-                yield f"job {name} was running, and will not be started again. To run it: docker service update --force {name}"
+                yield say.text("job {} was running, and will not be started again. To run it: {}", name, _rerun(name))
             elif is_job(spec) or (purpose_of(spec) is not Purpose.SERVER and not is_restarted(spec, "complete")):
                 yield f"{name} was running, and may run again even if it has finished since"
         for service, parking in self.parked:
@@ -376,7 +382,7 @@ class ParkingPlan:
                 yield f"periodic job {service['Spec']['Name']} will next run after its full restart delay"
 
     def _aligned_tasks(self) -> t.Iterator[bytes]:
-        """The entries that keep idle jobs from running because their placement has changed since their last run."""
+        """Yield the entries that keep idle jobs from running because their placement has changed since their last run."""
         for service in self._workloads.services:
             is_idle = self._workloads.activity(service).is_idle or self._workloads.may_have_finished(service)
             if self._is_marked(service) or not is_idle:
@@ -386,7 +392,7 @@ class ParkingPlan:
             yield from (edits.align_task(task, stored) for task in completed if has_other_placement(task, stored))
 
     def _forgotten_tasks(self) -> t.Iterator[bytes]:
-        """The entries that start global servers again. Swarm gives a new task to each node that has no history of one."""
+        """Yield the entries that start global servers again. Swarm gives a new task to each node that has no history of one."""
         for service in self._exited_global_services:
             nodes = {task.node_id for task in self._exited(service)}
             for task in self._tasks[service["ID"]]:
@@ -394,7 +400,7 @@ class ParkingPlan:
                     yield edits.remove_task(self._stored.tasks[task.id])
 
     def entries(self) -> list[bytes]:
-        """The log entries that park the services."""
+        """Return the log entries that park the services."""
         entries = [*self._renaming.entries, *self._aligned_tasks(), *self._forgotten_tasks()]
         entries += [entry for service, parking in self.parked for entry in self._entries(service, parking)]
         for service, slot in self._jobs:
@@ -411,7 +417,7 @@ class ParkingPlan:
         return entries
 
     def _task(self, service: Json, slot: ParkedSlot, constraint: str, *, is_delayed: bool = False) -> bytes:
-        """The log entry that creates a task with one more constraint than its service has."""
+        """Return the log entry that creates a task with one more constraint than its service has."""
         stored = self._stored.services[service["ID"]]
         cluster = next(iter(self._stored.clusters.values()))
         own = service["Spec"]["TaskTemplate"].get("Placement") or {}
@@ -470,7 +476,7 @@ class ParkingPlan:
         return slot
 
     def _slots(self, service: Json) -> tuple[ParkedSlot, ...]:
-        """The slots of a service. One that has stopped after it had left its data starts on that data again."""
+        """Return the slots of a service. One that has stopped after it had left its data starts on that data again."""
         wanted = [task for task in self._tasks[service["ID"]] if task.desired not in REPLACED]
         numbers = sorted({task.slot for task in (*wanted, *self._exited(service))})
         slots = [self._slot(service, number) for number in numbers]
@@ -487,7 +493,7 @@ class ParkingPlan:
         return tuple(slots)
 
     def _runs(self, service: Json, slot: ParkedSlot) -> list[TaskRun]:
-        """The history of a slot in the store, and the node on which a host has run it since."""
+        """Return the history of a slot in the store, and the node on which a host has run it since."""
         own = [task for task in self._tasks[service["ID"]] if task.slot == slot.number and self._has_run(task)]
         runs = [self._locator.run_of(task) for task in sorted(own, key=lambda task: task.created)]
         if not runs or runs[-1].node_id != slot.node:
@@ -514,7 +520,7 @@ class ParkingPlan:
         return DataLocator(self._workloads, self._host_of)
 
     def _stored_slot(self, service: Json, number: int, last: Task | None) -> ParkedSlot:
-        """A slot as the store has it. An earlier parking or hold may know more than the task history."""
+        """Read a slot from the store. An earlier parking or hold may know more than the task history."""
         spec = self._services[service["ID"]]["Spec"]
         parking = Parking.of(spec)
         held = Hold.of(spec["Labels"])
@@ -534,7 +540,7 @@ class ParkingPlan:
         return task.state in ENDED and has_container(self._stored.tasks[task.id])
 
     def _data(self, service: Json, slot: ParkedSlot) -> str:
-        """The local data of a slot, in words. A lost node is assumed to have had the shared storage of this host."""
+        """Name the local data of a slot. A lost node is assumed to have had the shared storage of this host."""
         policy = self._workloads.policy
         shared = self._workloads.shared.get(slot.node, self._here.shared)
         return ", ".join(map(str, slot.data(service, dataclasses.replace(policy, shared=(*policy.shared, *shared)))))
@@ -546,29 +552,34 @@ class ParkingPlan:
         data = slot.data(service, self._workloads.policy)
         return any(host.containers_of(service["ID"], slot.number) or host.has(data) for host in candidates)
 
+    def _ran_last(self, service: Json, slot: ParkedSlot) -> bool:
+        """Whether a slot ran last on the node that has its data."""
+        return self._slot(service, slot.number).node == slot.node
+
     def _describe_job(self, service: Json, slot: ParkedSlot) -> str:
         name = service["Spec"]["Name"]
         data = self._data(service, slot)
+        subject = say.node(slot.hostname) + f": {name} (running job) will run again"
         if not self._is_pinned(service, slot):
-            return f"{slot.hostname}: {name} (running job) will run again WITHOUT its data ({data}) if that node does not reconnect"
-        return (
-            f"{slot.hostname}: {name} (running job) will run again only on that node, and stay pending if the node or its data "
-            f"({data}) is lost; docker service update --force {name} runs it on any node, WITHOUT that data"
-        )
+            return subject + f" WITHOUT its data ({data}) if that node does not reconnect"
+        pinned = f"only on that node, and stay pending if the node or its data ({data}) is lost"
+        return say.text("{} {}; {} runs it on any node, WITHOUT that data", subject, pinned, _rerun(name))
 
     def _describe_slot(self, service: Json, slot: ParkedSlot) -> str:
         policy = self._workloads.policy
         data = self._data(service, slot)
-        subject = f"{slot.hostname}: {service['Spec']['Name']}.{slot.number}"
+        subject = say.node(slot.hostname) + f": {service['Spec']['Name']}.{slot.number}"
         if self._is_data_seen(service, slot):
-            verb = "stay with" if self._slot(service, slot.number).node == slot.node else "return to"
-            return f"{subject} will {verb} its data ({data})"
+            verb = "stay with" if self._ran_last(service, slot) else "return to"
+            return subject + f" will {verb} its data ({data})"
         if policy.allow_empty:
-            return f"{subject} will start WITHOUT its data ({data}) unless that node returns with it"
-        return (
-            f"{subject} will stay pending unless that node returns with its data ({data}); "
-            "swarm_allow_empty_volumes=true starts it without"
-        )
+            return subject + f" will start WITHOUT its data ({data}) unless that node returns with it"
+        pending = f" will stay pending unless that node returns with its data ({data})"
+        return subject + pending + "; swarm_allow_empty_volumes=true starts it without"
+
+
+def _rerun(service: str) -> str:
+    return say.command("docker service update --force {}", service)
 
 
 def _new_id() -> str:

@@ -199,6 +199,7 @@ class Recover(ForceNewCluster):
             outcome=outcome,
             steps=steps_taken(self.steps),
             impact=self.findings.impact,
+            staying=self.findings.staying,
             peers=self.findings.peers,
             dropped=self.findings.dropped,
         )

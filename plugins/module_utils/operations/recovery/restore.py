@@ -186,6 +186,7 @@ class Restore(ForceNewCluster):
             incomplete_services=self.incomplete_services,
             servers=self.servers,
             impact=self.findings.impact or [],
+            staying=self.findings.staying or {},
             guarded_mounts=self.parking.guarded_mounts if self.parking else {},
             manifest=Manifest.without_files(archive.manifest or {}),
             steps=steps_taken(self.steps),

@@ -36,7 +36,9 @@ def repair(host: Host) -> RepairResult:
     if preview and result.changed and result.method == "alone":
         operation = RepairAlone(host, diagnosis)
         operation.preview()
-        result = dataclasses.replace(result, impact=operation.findings.impact or [])
+        result = dataclasses.replace(
+            result, impact=operation.findings.impact or [], staying=operation.findings.staying or {}
+        )
     elif not host.check and result.method != "none":
         host.report(dataclasses.replace(result, changed=False, steps=[]))
         host.known["steps"] = host.steps.taken
@@ -100,4 +102,6 @@ def _carry_out(host: Host, diagnosis: Diagnosis, result: RepairResult) -> Repair
         quarantine = operation.run(result.loss)
     finally:
         operation.cleanup()
-    return dataclasses.replace(result, quarantine=quarantine, impact=operation.findings.impact or [])
+    return dataclasses.replace(
+        result, quarantine=quarantine, impact=operation.findings.impact or [], staying=operation.findings.staying or {}
+    )

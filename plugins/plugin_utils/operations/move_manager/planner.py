@@ -38,6 +38,7 @@ from ...swarm.nodes.manager_addresses import (
 )
 from ...swarm.nodes.steps import HeldNode, JoinStep
 from ...swarm.recovery.outage import has_outage_holds, hold_report, moved_in_outage
+from ...swarm.recovery.parking import impact_lines
 from ...swarm.recovery.rejoin_report import final_view, silent_workers
 from . import single_manager_move
 from .options import MoveManagerOptions
@@ -193,7 +194,7 @@ def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[st
     intent = single_manager_move.intent(play, host, preview.value)
     if not intent:
         del result.alone[host]
-    result.lines += preview.value.impact if preview.value else []
+    result.lines += impact_lines(preview.value.impact, preview.value.staying) if preview.value else []
     return [intent] if intent else []
 
 

@@ -243,7 +243,7 @@ def plan(play: Play) -> RecoveryPlan:
             recovery.lines.append(
                 f"Will change the address of {recovery.survivor} from {preview.moved_from} to {preview.address}"
             )
-        recovery.lines += preview.impact or ()
+        recovery.lines += parking.impact_lines(preview.impact or (), preview.staying or {})
     newer_logs = list(_newer_logs(infos))
     recovery.lines += map(say.warning, newer_logs)
     recovery.intent = " ".join([_intent(recovery, joins=options.join), *newer_logs])

@@ -236,7 +236,7 @@ def _add_loss(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
     choice = result.choice
     result.lines += description.loss_lines(choice, diagnoses, description.newest_archive(play, choice.cluster_id))
     if preview := play.outcome("preview", RepairResult).value:
-        result.lines += preview.impact
+        result.lines += parking.impact_lines(preview.impact, preview.staying)
     loss = diagnoses[choice.alone].loss
     if loss and loss.drops_committed and not play.options_for(RepairOptions).allow_dropping_committed:
         result.failures.append(

@@ -18,7 +18,7 @@ from ...framework.planning.lines import condensed, detail
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Play
 from ...framework.planning.swarms import LEADERLESS
-from ...swarm.recovery import fencing
+from ...swarm.recovery import fencing, parking
 from ...swarm.recovery.engine_starts import running_managers
 from ...swarm.recovery.gossip import MAY_RESTART
 from ...swarm.recovery.host_plan import host_rows
@@ -73,7 +73,7 @@ class RestoreChecks:
             *fence.reminders(),
             *map(detail, _worker_restarts(checked, self.play.latest("swarm_workers_group"))),
             *(checked.point.summary if checked.point else ()),
-            *checked.impact,
+            *parking.impact_lines(checked.impact, checked.staying),
             *_token_lines(self.play),
             *(restore.trust or [_trust_notice(self.play, manifest)]),
         ]

@@ -6,15 +6,18 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from ....module_utils import say
 from ....module_utils.engine.services.host_storage import HostStorage
+from ....module_utils.listing import abridged
 from ....module_utils.results.storage_info import StorageInfo
 from ....module_utils.results.unpark import UnparkResult
 from ....module_utils.workloads.overrides.hold_label import HOLD
 from ....module_utils.workloads.overrides.parking_label import GATE
 from ....module_utils.workloads.overrides.registry import overrides_of
 from ...framework.planning.host_info import HostInfo, HostInfos
+from ...framework.planning.lines import condensed
 from ...framework.planning.plan import Plan, Play
 
 
@@ -32,6 +35,15 @@ def collect_storage(play: Play) -> StoragePlan:
 def storage_of(infos: HostInfos) -> dict[str, HostStorage]:
     """Return the storage of each host that has reported it to swarm_info."""
     return {host: info.facts.storage for host, info in infos.items() if info.facts.storage}
+
+
+def impact_lines(impact: t.Sequence[str], staying: t.Mapping[str, str]) -> list[str]:
+    """Give the tasks that stay with their data one brief line, so that those which lose it stand out."""
+    if len(staying) < 2:
+        return list(impact)
+    lines = [line for line in impact if line in staying.values()]
+    brief = condensed(lines, f"{len(staying)} tasks will stay with their data: {abridged(staying)}")
+    return [brief.pop(0) if line in lines else line for line in impact]
 
 
 def may_need_release(view: HostInfo) -> bool:

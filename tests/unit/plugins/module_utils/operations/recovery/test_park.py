@@ -112,6 +112,13 @@ def test_a_fresh_host_does_not_inherit_the_data_with_the_node_id(store):
     assert "will stay with its data" in store.plan(dataclasses.replace(FRESH, volumes=["data1"])).lines()[0]
 
 
+def test_only_a_task_whose_data_is_seen_counts_as_staying(store):
+    plan = store.plan(dataclasses.replace(FRESH, volumes=["data1"]))
+    assert plan.staying() == {"web.1": "m1: web.1 will stay with its data (volume data1)"}
+    assert plan.staying()["web.1"] in plan.lines()
+    assert store.plan().staying() == store.plan(allow_empty=True).staying() == {}
+
+
 @pytest.mark.parametrize("disposable", [(), ("data*",)], ids=["parked", "stateless"])
 def test_the_plan_names_the_ports_that_close_on_a_running_manager(store, disposable):
     """Service{endpoint=4}, Endpoint{ports=2}, PortConfig{protocol=2, target_port=3, published_port=4} in moby/swarmkit."""

@@ -10,6 +10,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import CopyFailed, Refused
 from ..listing import abridged
 from ..parsing.destinations import is_address
@@ -41,7 +42,7 @@ def is_path(wanted: str) -> bool:
 
 
 def newest_first(named: t.Iterable[str], renamed: t.Mapping[str, str]) -> dict[str, str]:
-    """The original file name of each archive, by its current name or path.
+    """Return the original file name of each archive, by its current name or path.
 
     An archive with its original name precedes its renamed copies.
     """
@@ -74,12 +75,12 @@ def choose_by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence
     names = list(archives_in(path))
     if len(names) > 1:
         cause = f"it is a directory with {len(names)} archives: {abridged(names)}"
-        raise Refused(f"fetch {path}", cause, f"Name one of them, or {path}/latest")
+        raise Refused(f"fetch {path}", cause, say.text("Name one of them, or {}", say.literal(path / "latest")))
     return path / names[0] if names else path
 
 
 def _stored_name(path: str) -> str:
-    """A backup reports the name of the plain archive, which also stands for its encrypted copy."""
+    """Return the path of the encrypted copy if only that exists. A backup reports the name of the plain archive."""
     return path + ENCRYPTED if not os.path.exists(path) and os.path.exists(path + ENCRYPTED) else path
 
 
@@ -153,9 +154,10 @@ def only_swarm(newest: t.Mapping[str, str], cluster_ids: t.Sequence[str], noun: 
     else:
         cause = f"there is no {noun} of swarm {' or '.join(cluster_ids)}"
     listing = "; ".join(f"swarm {cluster}: {name}" for cluster, name in newest.items())
+    option = say.options({"swarm_archive_cluster_id": "ID"})
     raise Refused(
         f"choose the latest {noun}",
         f"{cause}. The newest of each swarm: {listing}",
-        f"Choose a swarm with -e swarm_archive_cluster_id=ID (module option cluster_ids), or name the {noun}",
+        say.text("Choose a swarm with {} (module option cluster_ids), or name the {}", option, noun),
         newest=newest,
     )

@@ -13,6 +13,7 @@ import stat
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..file_names import DOCKER_STATE
 from ..host.files import chunks_of
 from .manifest import MEMBER
@@ -24,7 +25,7 @@ _USUAL_PLACES = (".", "swarm", "docker/swarm", "var/lib/docker/swarm")
 
 
 def usual_state_in(directory: Path) -> Path | None:
-    """The state directory, if it is this directory or at a usual place below it."""
+    """Find the state directory, if it is this directory or at a usual place below it."""
     places = (directory / place for place in _USUAL_PLACES)
     return next((place for place in places if os.path.isfile(place / DOCKER_STATE)), None)
 
@@ -90,4 +91,4 @@ class DirectoryReader(ArchiveReader):
         try:
             yield
         except OSError as error:
-            raise self.bad(str(error), "Specify a directory that this user can read") from None
+            raise self.bad(say.quoted(error), "Specify a directory that this user can read") from None

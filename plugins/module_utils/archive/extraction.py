@@ -10,6 +10,7 @@ import re
 import shutil
 from pathlib import Path
 
+from .. import say
 from ..errors import SwarmError
 from ..file_names import WAL, WORKER
 from ..host.disk import sync_directory, write_with_holes
@@ -35,7 +36,7 @@ def extract(archive: ArchiveFacts, target: Path) -> None:
     try:
         target.mkdir(mode=0o700)
     except OSError as error:
-        raise SwarmError(attempted, str(error), "Specify a path that does not exist yet") from error
+        raise SwarmError(attempted, say.quoted(error), "Specify a path that does not exist yet") from error
     try:
         _extract_members(archive, target)
         for directory, dummy, dummy in os.walk(target):
@@ -46,7 +47,7 @@ def extract(archive: ArchiveFacts, target: Path) -> None:
     except BaseException as error:
         shutil.rmtree(target, ignore_errors=True)
         if isinstance(error, OSError):
-            raise SwarmError(attempted, str(error), "Free disk space, and run again") from error
+            raise SwarmError(attempted, say.quoted(error), "Free disk space, and run again") from error
         raise
 
 

@@ -11,6 +11,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import SwarmError
 from .formats import open_reader
 from .manifest import ENCRYPTED, STATE, archive_name, plain_name, time_of_name
@@ -62,7 +63,7 @@ def describe(path: Path, *, quick: bool = False) -> ListedArchive:
 
 
 def list_archives(directory: Path) -> list[ListedArchive]:
-    """The archives of a directory by their manifests, newest first. An unreadable archive is listed with its problem.
+    """Return the archives of a directory by their manifests, newest first. An unreadable archive is listed with its problem.
 
     Only files with the name of an archive are looked at. A directory that does not exist has none.
 
@@ -74,13 +75,15 @@ def list_archives(directory: Path) -> list[ListedArchive]:
     except FileNotFoundError:
         return []
     except OSError as error:
-        raise SwarmError(f"list the archives of {directory}", str(error), "Specify a readable directory") from error
+        raise SwarmError(
+            f"list the archives of {directory}", say.quoted(error), "Specify a readable directory"
+        ) from error
     found = [describe(directory / name) for name in names if time_of_name(name) and not name.endswith(ENCRYPTED)]
     return sorted(found, key=lambda listed: (listed.created, listed.path.name), reverse=True)
 
 
 def archives_with_password(directory: Path) -> list[str]:
-    """The names of a directory's archives that only the controller can read, newest first."""
+    """Return the names of a directory's archives that only the controller can read, newest first."""
     names = set(os.listdir(directory)) if directory.is_dir() else set()
     found = []
     for name in archive_copies(names):
@@ -92,7 +95,7 @@ def archives_with_password(directory: Path) -> list[str]:
 
 
 def of_same_manager(directory: Path, manifest: t.Mapping[str, t.Any]) -> list[tuple[Path, dict[str, t.Any]]]:
-    """The archives in a directory that come from the same manager as a manifest, newest first, each with its manifest."""
+    """Return the archives in a directory that come from the same manager as a manifest, newest first, each with its manifest."""
     return [
         (listed.path, listed.manifest)
         for listed in list_archives(directory)
@@ -106,7 +109,7 @@ def is_same_manager(manifest: t.Mapping[str, t.Any], other: t.Mapping[str, t.Any
 
 
 def renamed_archives(directory: Path) -> dict[str, str]:
-    """The original name of each archive in a directory that was renamed, by its current name."""
+    """Return the original name of each archive in a directory that was renamed, by its current name."""
     found = {}
     for path in sorted(directory.glob("[!.]*")):
         if time_of_name(path.name) or path.suffix == ".partial" or not os.path.isfile(path):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from .. import say
 from ..errors import BadArchive
 from ..parsing.json_documents import BadJson, parse_json
 from ..version import COLLECTION_VERSION
@@ -86,7 +87,9 @@ def parse_manifest(data: bytes) -> dict[str, t.Any]:
     try:
         manifest = parse_json(data, object, MEMBER)
     except BadJson as error:
-        raise BadArchive(_READ, f"manifest.json is not JSON that can be read: {error.cause}", _DAMAGED) from None
+        raise BadArchive(
+            _READ, say.text("manifest.json is not JSON that can be read: {}", error.cause), _DAMAGED
+        ) from None
     return check_manifest(manifest)
 
 
@@ -137,7 +140,7 @@ def is_unchanged(older: t.Mapping[str, t.Any], newer: t.Mapping[str, t.Any]) -> 
 
 
 def archive_name(*, cluster: str, node: str, created: str) -> str:
-    """The file name of an archive: `swarm_<cluster>_<node>_<YYYYmmddTHHMMSSZ>.tar.gz`.
+    """Return the file name of an archive: `swarm_<cluster>_<node>_<YYYYmmddTHHMMSSZ>.tar.gz`.
 
     Characters of the cluster's and the node's ID or name that do not belong in it become `-`.
     """
@@ -146,17 +149,17 @@ def archive_name(*, cluster: str, node: str, created: str) -> str:
 
 
 def plain_name(path: str) -> str:
-    """The name or path of an archive without the ending that encryption adds."""
+    """Return the name or path of an archive without the ending that encryption adds."""
     return path.removesuffix(ENCRYPTED)
 
 
 def time_of_name(path: str) -> str:
-    """The time in the name of a plain or encrypted archive, as `YYYY-MM-DDTHH:MM:SSZ`; empty for any other name."""
+    """Return the time in the name of a plain or encrypted archive, as `YYYY-MM-DDTHH:MM:SSZ`; empty for any other name."""
     match = _NAME.fullmatch(path)
     return "{}-{}-{}T{}:{}:{}Z".format(*match.groups()[1:]) if match else ""
 
 
 def cluster_of_name(path: str) -> str:
-    """The cluster in the name of an archive, as archive_name() has it; empty when it is not the name of an archive."""
+    """Return the cluster in the name of an archive, as archive_name() has it; empty when it is not the name of an archive."""
     match = _NAME.fullmatch(path)
     return match[1] if match else ""

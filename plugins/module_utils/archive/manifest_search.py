@@ -8,6 +8,7 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
+from .. import say
 from ..errors import BadArchive
 from ..parsing.json_documents import BadJson, parse_json
 from .manifest import MEMBER, STATE, parse_manifest
@@ -54,7 +55,7 @@ class ManifestSearch:
     def not_found(self) -> BadArchive:
         return self._reader.bad(
             f"it has no {MEMBER}: this collection did not write it",
-            "For a backup made by hand, set allow_missing_manifest",
+            say.text("For a backup made by hand, {}", say.switch("allow_missing_manifest")),
         )
 
 

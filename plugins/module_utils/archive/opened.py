@@ -16,8 +16,10 @@ import time
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import BadArchive, Refused, SwarmError
 from ..file_names import NODE_CERTIFICATE, NODE_KEY
+from ..message import Kind, Message, walk
 from ..raft.editor.cut import cut
 from ..raft.editor.segments import metadata_of
 from ..raft.point_in_time import find_point
@@ -93,20 +95,27 @@ def naming_the_archive(archive: ArchiveFacts, copy: Path) -> t.Iterator[None]:
         error.attempted, error.cause, error.remedy = (_in_archive(text, archive, copy) for text in texts)
         if "path" in error.details:
             error.details["path"] = _in_archive(error.details["path"], archive, copy)
-        if isinstance(error, BadArchive) and str(archive.path) not in str(error):
+        values = (error.details.get("path", ""), *walk(error.attempted))
+        if isinstance(error, BadArchive) and not any(value.startswith(str(archive.path)) for value in values):
             error.attempted += f" in {archive.path}"
         raise
 
 
 def _in_archive(text: str, archive: ArchiveFacts, copy: Path) -> str:
-    return text.replace(f"{copy}/", f"{archive.path}:{archive.prefix}")
+    """Replace each value of a message that is a path in the copy by ARCHIVE:MEMBER. A quoted error stays as it is."""
+    if isinstance(text, Message):
+        parts = (_in_archive(part, archive, copy) for part in text.parts)
+        return text if text.kind is Kind.QUOTED else text.with_parts(parts)
+    member = text.removeprefix(f"{copy}/")
+    return text if member == text else f"{archive.path}:{archive.prefix}{member}"
 
 
 def _open_copy(archive: ArchiveFacts, copy: Path, unlock_keys: t.Collection[bytes], at: str | None) -> OpenedArchive:
-    attempted = f"verify the archive {archive.path}"
+    attempted = say.text("verify the archive {}", archive.path)
     wanted = (archive.manifest or {}).get("unlock_key_fingerprint")
     node_key = node_keys.parse_node_key((copy / NODE_KEY).read_bytes())
-    key = node_keys.fitting_key(node_key, unlock_keys, attempted=f"open the archive {archive.path}", wanted=wanted)
+    opening = say.text("open the archive {}", archive.path)
+    key = node_keys.fitting_key(node_key, unlock_keys, attempted=opening, wanted=wanted)
     facts = read_state(copy, unlock_key=key, decode=True)
     if facts.role == "worker":
         raise BadArchive(attempted, "it holds the state of a worker", "Use an archive of a manager")
@@ -182,7 +191,7 @@ def make_startable(
         raise Refused(
             "reissue the expired node certificate",
             "the swarm has an external certificate authority, so its key is not in the raft store",
-            f"Let that authority sign a new certificate for {path}, or use a newer backup",
+            say.text("Let that authority sign a new certificate for {}, or use a newer backup", path),
             expired=facts.certificate_expires,
         )
     authority = {"ca_certificate": cluster.root_ca_certificate, "ca_key": cluster.root_ca_key}

@@ -87,7 +87,7 @@ class Directory:
             (self._path / name).unlink()
 
     def password_groups(self, cluster: str) -> list[list[str]]:
-        """The archives of a swarm that are encrypted with a password, as PasswordRecord groups them; newest first."""
+        """Return the archives of a swarm that are encrypted with a password, as PasswordRecord groups them; newest first."""
         names = [name for name in self.archives() if cluster_of_name(name) == cluster and name.endswith(ENCRYPTED)]
         return PasswordRecord(self._path, cluster).groups(names)
 
@@ -114,7 +114,7 @@ def names_place(options: t.Mapping[str, t.Any]) -> bool:
 
 
 def place_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) -> Place:
-    """The place that the options of a module name (PLACE_ARGUMENTS), in the environment of its process."""
+    """Return the place that the options of a module name (PLACE_ARGUMENTS), in the environment of its process."""
     if params["directory"]:
         return Directory(Path(params["directory"]))
     return Restic(

@@ -10,6 +10,7 @@ import posixpath
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import CopyFailed
 from ..host.disk import replace_file
 from ..listing import abridged
@@ -51,12 +52,12 @@ class Restic:
         return self._restic.prepare(initialize=initialize, check_mode=check_mode, probe=probe)
 
     def archives(self) -> list[str]:
-        """The names of all archives, newest first. Archives that are dated in the future come last."""
+        """List the names of all archives, newest first. Those dated in the future come last."""
         self._index(self._restic.snapshots("--tag", TAG, *self._read_options))
         return archive_copies(self._snapshots)
 
     def all_archives(self) -> list[str]:
-        """Like archives(), for choosing the newest. Raises CopyFailed if restic has skipped a snapshot."""
+        """List the archives for choosing the newest. Raises CopyFailed if restic has skipped a snapshot."""
         listing = self._restic.listing("--tag", TAG, *self._read_options)
         self._index(listing.snapshots)
         names = archive_copies(self._snapshots)
@@ -67,7 +68,7 @@ class Restic:
         return names
 
     def series(self, cluster: str) -> tuple[dict[str, str], str]:
-        """The series of each archive of a swarm, and why the list may be incomplete; empty if it is not."""
+        """Return the series of each archive of a swarm, and why the list may be incomplete; empty if it is not."""
         listing = self._restic.listing("--tag", TAG, *self._read_options)
         self._index(listing.snapshots)
         recorded = {snapshot["id"]: _series_in(snapshot["tags"]) for snapshot in listing.snapshots}
@@ -104,7 +105,9 @@ class Restic:
     def read(self, name: str, target: t.IO[bytes] | None = None) -> str:
         """Read a whole archive from the repository, optionally into a file. Returns its SHA-256."""
         if name not in self._snapshots and name not in self.archives():
-            raise CopyFailed(f"find {name} in the repository", "restic does not list it", "Run restic check")
+            raise CopyFailed(
+                f"find {name} in the repository", "restic does not list it", "Run " + say.command("restic check")
+            )
         return self._restic.run(["dump", self._snapshots[name][-1], f"/{name}", *self._read_options], output=target)
 
     def remove(self, names: t.Sequence[str]) -> None:

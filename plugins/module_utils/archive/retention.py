@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which copies of archives retention keeps, by their names and the rules under which they were stored. Pure."""
+"""Choose which copies of archives to keep, by their names and the rules under which they were stored. Pure."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "parse the rete
 
 
 def rules_of(keep: t.Any) -> dict[str, int]:
-    """The rules in the option `keep` of a backup: auto, a number of the newest archives, or rules by their names."""
+    """Return the rules in the option `keep` of a backup: auto, a number of the newest archives, or rules by their names."""
     if keep == "auto":
         return dict(DEFAULT_RETENTION)
     attempted = "parse the option keep"
@@ -69,14 +69,14 @@ def rules_of(keep: t.Any) -> dict[str, int]:
 
 
 def series_of(rules: t.Mapping[str, int]) -> str:
-    """The name under which these rules are recorded, such as last8-hourly24-daily7. It is valid in tags and file names."""
+    """Return the name under which these rules are recorded, such as last8-hourly24-daily7. It is valid in tags and file names."""
     parts = [f"{name[len('keep_') :]}{rules[name]}" for name in KEEP if rules.get(name)]
     name = "-".join(parts) or "all"
     return _EXPLICIT_LAST_14 if name == _FORMER_DEFAULT else name
 
 
 def series_pruned_by(rules: t.Mapping[str, int]) -> set[str]:
-    """The names of the series to which a run applies these rules: their own, and any that they have inherited."""
+    """Return the names of the series to which a run applies these rules: their own, and any that they have inherited."""
     own = series_of(rules)
     return {own, _FORMER_DEFAULT} if own in (series_of(DEFAULT_RETENTION), _EXPLICIT_LAST_14) else {own}
 
@@ -99,7 +99,7 @@ def adopts_unrecorded(rules: t.Mapping[str, int], created: t.Mapping[str, str], 
 
 
 def archive_copies(paths: t.Iterable[str], now: float | None = None) -> list[str]:
-    """The paths that are named like plain or encrypted archives, newest first. Those dated in the future come last."""
+    """Return the paths that are named like plain or encrypted archives, newest first. Those dated in the future come last."""
     found = [path for path in paths if time_of_name(path)]
     return sorted(found, key=lambda path: (is_past(time_of_name(path), now), time_of_name(path), path), reverse=True)
 
@@ -167,7 +167,7 @@ def _has_same_swarm(path: str, like: str) -> bool:
 
 
 def kept_by(rules: t.Mapping[str, int], created: t.Mapping[str, str]) -> set[str]:
-    """The names that any rule keeps; all if there is no rule. `created` has the time of each name, newest first."""
+    """Return the names that any rule keeps; all if there is no rule. `created` has the time of each name, newest first."""
     kept = set() if rules else set(created)
     for rule, number in rules.items():
         newest: dict[str, str] = {}

@@ -26,7 +26,7 @@ class SeriesRecord:
         self._path = directory / f".swarm_{cluster}.series.json"
 
     def read(self) -> dict[str, str]:
-        """The series by file name; empty without a record. Raises CopyFailed if it is damaged or of another version."""
+        """Return the series by file name; empty without a record. Raises CopyFailed if it is damaged or of another version."""
         try:
             document = read_json(self._path, {"version": int, "copies": {str: str}})
         except FileNotFoundError:

@@ -124,7 +124,7 @@ def _require_room(reader: ArchiveReader, needed: int, room: int | None) -> None:
 
 
 def _prefix_of(reader: ArchiveReader, names: t.Iterable[str]) -> str:
-    """The path of the state directory in a hand-made backup, which must contain exactly one docker-state.json."""
+    """Return the path of the state directory in a hand-made backup, which must contain exactly one docker-state.json."""
     found = [name for name in names if posixpath.basename(name) == DOCKER_STATE]
     if not found:
         raise reader.bad(f"it contains no {DOCKER_STATE}, so no swarm state", ONLY_THE_STATE)

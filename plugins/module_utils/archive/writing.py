@@ -64,7 +64,7 @@ def create_archive(*, state_dir: Path, destination: Path, facts: t.Mapping[str, 
 
 
 def _walk(state_dir: Path) -> t.Iterator[str]:
-    """Directories and files of a state directory, sorted, by path below it. Directories end in a slash."""
+    """Yield the relative paths of a state directory, sorted. Those of directories end in a slash."""
     for path in sorted(state_dir.rglob("*")):
         name = path.relative_to(state_dir).as_posix()
         kind = path.lstat().st_mode
@@ -76,7 +76,7 @@ def _walk(state_dir: Path) -> t.Iterator[str]:
 
 
 def _describe(state_dir: Path, paths: t.Iterable[str]) -> dict[str, dict[str, t.Any]]:
-    """The `files` of the manifest."""
+    """Return the size, checksum and mode of each file, as the `files` of the manifest."""
     described = {}
     for path in paths:
         if not path.endswith("/"):
@@ -142,7 +142,7 @@ def _write(raw: t.BinaryIO, state_dir: Path, paths: t.Iterable[str], manifest: t
 
 
 def _header(name: str, *, mode: int, size: int = 0) -> tarfile.TarInfo:
-    """A tar header without details of this host: owner 0, and no user or group name."""
+    """Return a tar header without details of this host: owner 0, and no user or group name."""
     info = tarfile.TarInfo(name.rstrip("/"))
     info.type = tarfile.DIRTYPE if name.endswith("/") else tarfile.REGTYPE
     info.mode = mode

@@ -72,6 +72,7 @@ class Watchdog:
         late = f"it did not finish within {round(seconds, 1):g} s"
         self._timer = threading.Timer(min(seconds, _YEAR), lambda: self._give_up(late))
         self.problem = ""
+        self.has_stalled = False
         self.objection: SwarmError | None = None
 
     @property
@@ -108,6 +109,7 @@ class Watchdog:
                 advanced = now
                 position = traffic.read
             if self._stall and now - advanced >= (self._stall if traffic else _UNOBSERVED):
+                self.has_stalled = True
                 self._give_up(f"it made no progress for {self._stall:g} s")
                 return
 

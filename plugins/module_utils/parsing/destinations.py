@@ -14,6 +14,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from .. import say
 from ..errors import Refused
 from .lists import parse_list
 from .paths import BACKEND
@@ -32,12 +33,12 @@ _SWITCHES = ("true", "false", "yes", "no", "on", "off", "none", "null")
 
 
 def without_credentials(text: str) -> str:
-    """The text with the password taken out of every address of the form `https://user:password@host`."""
+    """Mask the password in every address of the form `https://user:password@host`."""
     return _CREDENTIALS.sub(r"\1:***@", text)
 
 
 def public_address(address: str) -> str:
-    """The address of a repository for reports. Besides a password, a query or an inline remote of rclone may be secret."""
+    """Return the address of a repository for reports. Besides a password, a query or an inline remote of rclone may be secret."""
     if address.startswith(("rclone:", "rest:")):
         # A login may be a token alone, or have characters that should have been escaped.
         without_login = re.sub(r"(://(?:[^/:]*:)?).*@", r"\1***@", address)
@@ -76,13 +77,13 @@ def parse_destination(value: object, attempted: str, *, host_of_path: str = "") 
 
 
 def location_keys(given: t.Mapping[str, t.Any]) -> list[str]:
-    """The keys and environment variables with which a destination says where it is."""
+    """Return the keys and environment variables with which a destination says where it is."""
     variables = [name for name in given.get("environment", ()) if re.fullmatch("RESTIC_REPOSITORY(_FILE)?", name)]
     return [name for name in LOCATIONS if name in given] + variables
 
 
 def password_keys(given: t.Mapping[str, t.Any]) -> list[str]:
-    """The keys and environment variables with which a destination gives its password."""
+    """Return the keys and environment variables with which a destination gives its password."""
     variables = [
         name for name in given.get("environment", ()) if re.fullmatch("RESTIC_PASSWORD(_FILE|_COMMAND)?", name)
     ]
@@ -101,7 +102,7 @@ def is_address(value: object) -> bool:
 
 
 def directory_problem(value: object) -> str:
-    """Why a value cannot be meant as the path of a directory; empty if it can."""
+    """Say why a value cannot be meant as the path of a directory; empty if it can."""
     text = unquoted(value)
     if not text:
         return "is empty"
@@ -140,7 +141,7 @@ def _as_dictionary(value: object, attempted: str, host_of_path: str) -> dict[str
     if isinstance(value, str) and unquoted(value).startswith("{"):  # from -e or an INI inventory
         value = next(iter(parse_list(unquoted(value))), value)
         if not isinstance(value, t.Mapping):
-            remedy = """Quote its keys and values, as in -e '{"VARIABLE": {"KEY": "VALUE"}}'"""
+            remedy = "Quote its keys and values, as in " + say.literal("""-e '{"VARIABLE": {"KEY": "VALUE"}}'""")
             raise Refused(attempted, "it begins like a dictionary, but is not valid JSON", remedy)
     if isinstance(value, t.Mapping):
         _require_access_for_nodes(value, attempted)

@@ -22,7 +22,7 @@ _MOST_DEPTH_WILDCARDS = 4
 
 
 def literal(path: str) -> str:
-    """The pattern that matches only this text."""
+    """Return the pattern that matches only this text."""
     return re.sub(r"([*?\[\\])", r"\\\1", path)
 
 
@@ -88,7 +88,7 @@ class Pattern:
         return "".join("(?:[^/]+/)*" if part == _ANY_DEPTH else f"{_expression(part)}/" for part in self.parts)
 
     def within(self, directory: str) -> list[Pattern]:
-        """The equivalent patterns relative to a subdirectory; empty if nothing in it can match."""
+        """Return the equivalent patterns relative to a subdirectory; empty if nothing in it can match."""
         found = [self]
         for name in _names_of(directory):
             found = list(dict.fromkeys(rest for pattern in found for rest in pattern._after(name)))
@@ -103,14 +103,13 @@ class Pattern:
         return [rest] if re.fullmatch(_expression(self.parts[0]), name) else []
 
     def under(self, directory: str) -> Pattern:
-        """The same pattern for a larger tree, in which its root is this directory."""
+        """Return the same pattern for a larger tree, in which its root is this directory."""
         return Pattern((*_names_of(literal(directory)), *self.parts))
 
     def for_restic(self, root: str) -> list[str]:
-        """The equivalent restic patterns.
+        """Return the equivalent restic patterns.
 
-        restic misses paths where several ** match nothing (internal/filter, match), so variants without each ** are
-        added.
+        restic misses paths where several ** match nothing (internal/filter, match), so variants without each ** are added.
         """
         choices = [(part, "") if part == _ANY_DEPTH else (part,) for part in self.under(root).parts]
         return ["/" + "/".join(filter(None, parts)) for parts in itertools.product(*choices)]

@@ -63,5 +63,5 @@ class ImageReference:
 
 
 def restored_tag(image_id: str) -> str:
-    """The tag under which a saved image is found in either image store, given its recorded ID."""
+    """Return the tag under which a saved image is found in either image store, given its recorded ID."""
     return f"quorate-swarm-restored:{image_id.rpartition(':')[2]}"

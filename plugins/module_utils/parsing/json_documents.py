@@ -27,6 +27,7 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import SwarmError
 from ..listing import mebibytes_text
 
@@ -98,7 +99,7 @@ def parse_json(content: bytes | str, shape: t.Any, source: str, limit: int = DOC
     except UnicodeDecodeError:
         raise BadJson(f"read {source}", "it is not JSON in UTF-8") from None
     except ValueError as error:
-        raise BadJson(f"read {source}", f"it is not JSON ({error})") from None
+        raise BadJson(f"read {source}", say.text("it is not JSON ({})", say.quoted(error))) from None
     except RecursionError:
         is_too_deep = True
     except MemoryError:

@@ -61,7 +61,7 @@ def _texts(value: object) -> list[str]:
 
 
 def _candidates(text: str) -> list[str]:
-    """The words that have to be keys."""
+    """Return the words of a text that have to be keys."""
     words = [word for word in _SEPARATORS.split(text) if word]
     if _DOCKER_TEXT.search(text):
         return [word for word in words if "SWMKEY" in word.upper()]

@@ -93,13 +93,13 @@ def _belongs_to(text: str, word: str) -> bool:
 
 
 def names_of(kind: str, name: str, stack: str | None = None) -> list[ObjectName]:
-    """The names that select an object: its own and its stack's. The kind is a plural, as in the raft store."""
+    """Return the names that select an object: its own and its stack's. The kind is a plural, as in the raft store."""
     own = ObjectName(kind[:-1], name)
     return [own, ObjectName("stack", stack)] if stack else [own]
 
 
 def resolve(wanted: ObjectName, known: t.Collection[ObjectName]) -> ObjectName:
-    """Add the kind and correct the letter case, where only one reading fits. A name that selects nothing stays as it is.
+    """Add the kind and correct the letter case of a name, if that is unambiguous. One that selects nothing stays as it is.
 
     Raises:
         Refused: Several readings fit, or there is neither a kind nor an object of that name.
@@ -124,11 +124,11 @@ def _is_selected_by_any(name: ObjectName, selectors: t.Iterable[ObjectName]) -> 
 
 
 def nearest_names(wanted: ObjectName, known: t.Iterable[ObjectName]) -> list[str]:
-    """Up to three known names to suggest for one that selects nothing."""
+    """Suggest up to three known names for one that selects nothing."""
     spellings = {str(found) if wanted.kind else found.name: str(found) for found in sorted(known)}
     return [spellings[near] for near in difflib.get_close_matches(str(wanted), spellings, n=3)]
 
 
 def suggestion(nearest: t.Sequence[str]) -> str:
-    """A remedy that lists these names; empty without any."""
+    """Return a remedy that lists these names; empty without any."""
     return f"The nearest names are {', '.join(nearest)}" if nearest else ""

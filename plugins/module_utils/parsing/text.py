@@ -12,12 +12,12 @@ _INVISIBLE = dict.fromkeys((0xFEFF, 0x200B))
 
 
 def trimmed(value: object) -> str:
-    """The value as a string, without surrounding white space and invisible characters. None is the empty string."""
+    """Convert a value to a string without surrounding white space and invisible characters. None becomes empty."""
     return "" if value is None else str(value).translate(_INVISIBLE).strip()
 
 
 def unquoted(value: object) -> str:
-    """Like trimmed(), and also remove one pair of surrounding quotes."""
+    """Trim a value, and remove one pair of surrounding quotes."""
     text = trimmed(value)
     if len(text) > 1 and text[0] in "'\"" and text.find(text[0], 1) == len(text) - 1:
         return text[1:-1].strip()
@@ -25,7 +25,7 @@ def unquoted(value: object) -> str:
 
 
 def saved_text(content: bytes) -> str:
-    """The text of a file with a key or a password, in the Unicode encoding of any editor, without white space around it.
+    """Decode a file with a key or a password, in the Unicode encoding of any editor, and strip white space.
 
     Raises UnicodeDecodeError.
     """
@@ -33,5 +33,5 @@ def saved_text(content: bytes) -> str:
 
 
 def saved_lines(content: bytes) -> str:
-    """Like saved_text(), for a key of several lines: each loses the blanks that pasting has added, and ends with a line break."""
+    """Decode a key of several lines. Each loses the blanks that pasting has added, and ends with a line break."""
     return "".join(f"{trimmed(line)}\n" for line in saved_text(content).splitlines())

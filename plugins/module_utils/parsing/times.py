@@ -85,7 +85,7 @@ def is_relative(value: object) -> bool:
 
 
 def _seconds(given: str, now: float) -> float:
-    """Seconds since 1970. Raises ValueError with the cause."""
+    """Convert a time to seconds since 1970. Raises ValueError with the cause."""
     text = given.lower()
     if text == "now":
         return now

@@ -17,6 +17,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..file_names import SNAPSHOTS, WAL
 from . import wal
 from .objects import ClusterObject, StoreChange, StoreObject, changes_of, objects_of, written_at
@@ -249,14 +250,13 @@ class Log:
         """Warnings about anomalies in the files of the store."""
         size = last.stat().st_size
         if size < wal.SEGMENT_SIZE:
-            yield (
-                f"{last} has {size} bytes, but an engine preallocates {wal.SEGMENT_SIZE}: the copy was truncated between "
-                "two frames, or an engine repaired the log before"
-            )
+            cause = "the copy was truncated between two frames, or an engine repaired the log before"
+            yield say.text("{} has {} bytes, but an engine preallocates {}: {}", last, size, wal.SEGMENT_SIZE, cause)
         for directory in (self._state_dir / WAL, self._state_dir / SNAPSHOTS):
             for name in names(directory):
                 if name.endswith(".broken"):
-                    yield f"{directory / name} is left from earlier damage, at which an engine may have dropped changes"
+                    path = directory / name
+                    yield say.text("{} is left from earlier damage, at which an engine may have dropped changes", path)
 
 
 def position(state_dir: Path, *, checksums: bool = True) -> RaftPosition:

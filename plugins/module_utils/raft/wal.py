@@ -18,6 +18,7 @@ import re
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import BadArchive
 from ..file_names import NO_WAL, WAL
 from ..host.files import is_zeros, sparse_chunks_of
@@ -189,7 +190,7 @@ def damage_error(path: Path, cause: str, offset: int | None = None) -> BadArchiv
     """The error that says what is wrong with a file of the raft store, and where."""
     where = "" if offset is None else f" at offset {offset}"
     remedy = "Use another backup; for a copy of a running manager, copy it again"
-    return BadArchive(f"read {path}{where}", cause, remedy, path=str(path), offset=offset)
+    return BadArchive(say.text("read {}{}", path, where), cause, remedy, path=str(path), offset=offset)
 
 
 @contextlib.contextmanager

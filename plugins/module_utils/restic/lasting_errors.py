@@ -9,9 +9,10 @@ import contextlib
 import os
 import pwd
 import re
-import shlex
 import typing as t
 from pathlib import Path
+
+from .. import say
 
 #: A failed request, which restic repeats for up to a quarter of an hour (cmd/restic/global.go).
 _RETRY = re.compile(r"(\w+\(.*\)) returned error, retrying after \S+: (.*)")
@@ -33,7 +34,8 @@ _CHECK_ACCESS = "Check the address, that the bucket exists, and the credentials"
 
 
 class LastingError(t.NamedTuple):
-    cause: str  #: it may quote secrets
+    explanation: str  #: begins the cause
+    quotation: str  #: restic's words, which end the cause, and may have secrets
     remedy: str
 
 
@@ -49,11 +51,11 @@ def denied_file(messages: str, directories: t.Sequence[str]) -> LastingError | N
     owner = _user_name(visible.stat().st_uid)
     is_inside = any(f"{visible}/".startswith(f"{os.path.normpath(directory)}/") for directory in directories)
     if owner == user or not is_inside:
-        return LastingError(f"{path}: permission denied", "Correct the owner and the mode of that path")
-    command = shlex.join(["sudo", "chown", "-R", user, *directories])
+        return LastingError("", f"{path}: permission denied", "Correct the owner and the mode of that path")
     # The shell comment keeps the rest of a message out of the pasted command.
-    remedy = f"Run all backups as one user. If that is {user}, take the files back: {command} # on the same host"
-    return LastingError(f"permission denied: {visible} belongs to {owner}, and restic runs as {user}", remedy)
+    command = say.command("sudo chown -R {} {} # on the same host", user, say.words(directories))
+    remedy = say.text("Run all backups as one user. If that is {}, take the files back: {}", user, command)
+    return LastingError(f"permission denied: {visible} belongs to {owner}, and restic runs as {user}", "", remedy)
 
 
 def rejected_access(messages: str) -> LastingError | None:
@@ -71,7 +73,7 @@ def recurring_error(messages: str) -> LastingError | None:
     if not is_opening and len(errors) < _RECURRING:
         return None
     remedy = _CHECK_ACCESS if is_opening else "Correct that error of the storage, and run again"
-    return LastingError(f"restic kept retrying this error: {errors[-1]}", remedy)
+    return LastingError("restic kept retrying this error: ", errors[-1], remedy)
 
 
 def _last_retries(messages: str) -> tuple[str, list[str]]:

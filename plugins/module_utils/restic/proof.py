@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an error proves about a repository. No other file judges that by a message (docs/development/architecture.md).
+"""Classify restic's errors by what they prove about a repository. No other file does (docs/development/architecture.md).
 
 An error that matches nothing here proves nothing. The phrases are from the source of restic 0.14.0 to 0.19.1.
 """
@@ -72,7 +72,7 @@ def rejects_index(messages: str) -> bool:
 
 
 def unread_locks(messages: str) -> set[str]:
-    """The locks that restic could not read, if it has ended for lack of its own. It has then not read its input."""
+    """Return the locks that restic could not read, if it has ended for lack of its own. It has then not read its input."""
     return set(_UNREAD_LOCK.findall(messages)) if _NOT_LOCKED.search(messages) else set()
 
 
@@ -99,15 +99,15 @@ def suspects_packs(messages: str) -> bool:
 
 
 def unlisted_packs(messages: str) -> set[str]:
-    """The packs that restic check has missed. Only a listing that succeeds without them proves their loss."""
+    """Return the packs that restic check has missed. Only a listing that succeeds without them proves their loss."""
     return set(_UNLISTED_PACK.findall(messages))
 
 
 def resized_packs(messages: str) -> set[str]:
-    """The packs that the storage lists with another size than the index has."""
+    """Return the packs that the storage lists with another size than the index has."""
     return set(_RESIZED_PACK.findall(messages))
 
 
 def unindexed_content(messages: str) -> set[str]:
-    """The IDs of content that no index file has. restic check does not get that far unless it has read them all."""
+    """Return the IDs of content that no index file has. restic check does not get that far unless it has read them all."""
     return set(_UNINDEXED_CONTENT.findall(messages))

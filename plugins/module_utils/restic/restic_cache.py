@@ -17,7 +17,7 @@ _REJECTED = re.compile(r"load <(index|snapshot)/([0-9a-f]{10})>: invalid data re
 
 
 def cache_directory(environment: t.Mapping[str, str]) -> Path:
-    """Where restic keeps its caches on Linux, given its environment."""
+    """Return where restic keeps its caches on Linux, given its environment."""
     home = environment.get("HOME") or os.path.expanduser("~")
     caches = environment.get("XDG_CACHE_HOME") or os.path.join(home, ".cache")
     return Path(os.sep, environment.get("RESTIC_CACHE_DIR") or os.path.join(caches, "restic"))

@@ -23,6 +23,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import CopyFailed, Refused, SwarmError
 from ..host.children import ending_with_parent
 from ..host.files import sha256_of
@@ -30,7 +31,7 @@ from ..host.time_limit import Observer, TimeLimit, Traffic
 from ..parsing.destinations import parse_repository, without_credentials
 from ..parsing.json_documents import REPLY_SIZE, BadJson, LimitedBuffer, parse_json
 from ..wait import wait_for
-from .lasting_errors import denied_file, recurring_error, rejected_access
+from .lasting_errors import LastingError, denied_file, recurring_error, rejected_access
 from .proof import rejects_index, says_no_repository, suspects_index, unread_locks
 from .restic_cache import drop_rejected_files
 from .vanished_files import only_vanished
@@ -41,8 +42,9 @@ READ_CONFIG = ("cat", "config", "--no-lock")
 UNLOCK = ("unlock",)
 #: The cache would hide a corrupt index file from this command. Since restic 0.16 it is also named repair index.
 REBUILD_INDEX = ("rebuild-index", "--no-cache")
-_INDEX_ADVICE = (
-    "If the storage works and this recurs, an index file is corrupt, and restic rebuild-index --no-cache repairs it"
+_INDEX_ADVICE = say.text(
+    "If the storage works and this recurs, an index file is corrupt, and {} repairs it",
+    say.command("restic rebuild-index --no-cache"),
 )
 #: The exit status of rclone for a missing directory.
 RCLONE_NOT_FOUND = 3
@@ -113,7 +115,7 @@ class Listing:
 
 
 def environment_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) -> dict[str, str]:
-    """The environment of restic, by the options in PLACE_ARGUMENTS of places.py and the environment of this process."""
+    """Return the environment of restic, by the options in PLACE_ARGUMENTS of places.py and the environment of this process."""
     attempted = "use the restic repository"
     repository = params["repository"] or ""
     if not all("=" in variable for variable in params["environment"]):
@@ -131,19 +133,19 @@ def environment_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, st
 
 
 def bandwidth_options(*, upload: int, download: int) -> list[str]:
-    """The options of restic for these limits in KiB/s. 0 is no limit."""
+    """Return the options of restic for these limits in KiB/s. 0 is no limit."""
     limits = {"upload": upload, "download": download}
     return [f"--limit-{direction}={limit}" for direction, limit in limits.items() if limit]
 
 
 def secrets_in(address: str, environment: t.Mapping[str, str]) -> set[str]:
-    """The credentials in the address and the environment of a backend."""
+    """Return the credentials in the address and the environment of a backend."""
     logins = re.findall(r"://([^/]*:[^/]*)@", address)
     return {*logins, *(value for name, value in environment.items() if value and _SECRET.search(name))}
 
 
 def masked(message: str, environment: t.Mapping[str, str]) -> str:
-    """A message of restic or rclone on one line, without the secrets of its environment."""
+    """Put a message of restic or rclone on one line, without stack frames and the secrets of its environment."""
     for name, value in environment.items():
         if value and _SECRET.search(name):
             message = message.replace(value, "***")
@@ -154,26 +156,31 @@ def _on_one_line(message: str) -> str:
     return " ".join(_STACK_FRAME.sub("", message).replace(_ERASE_LINE, "").split())
 
 
+def _cause_of(lasting: LastingError, environment: t.Mapping[str, str]) -> str:
+    return lasting.explanation + say.quoted(masked(lasting.quotation, environment))
+
+
 def _timed_out(
-    verb: str, status: int, stderr: str, cause: str, environment: t.Mapping[str, str], *, can_raise: bool
+    verb: str, status: int, stderr: str, limit: TimeLimit, environment: t.Mapping[str, str], *, can_raise: bool
 ) -> SwarmError:
-    text = masked(stderr, environment)
-    setting = "stall_timeout" if "progress" in cause else "timeout"
+    text = say.quoted(masked(stderr, environment))
+    setting = "stall_timeout" if limit.has_stalled else "timeout"
     remedy = "Check that the backend answers without prompting" + (f", or raise {setting}" if can_raise else "")
     if recurring := recurring_error(stderr):
-        text = masked(recurring.cause, environment)
+        text = _cause_of(recurring, environment)
         remedy = recurring.remedy
     if status == -signal.SIGKILL:
-        remedy += ". restic had to be killed; to remove any lock that it has left, run: restic unlock"
-    return CopyFailed(f"run restic {verb}", f"{cause}: {text[-800:]}" if text else cause, remedy, timed_out=True)
+        remedy += ". restic had to be killed; to remove any lock that it has left, run: " + say.command("restic unlock")
+    cause = say.text("{}: {}", limit.problem, text[-800:]) if text else limit.problem
+    return CopyFailed(f"run restic {verb}", cause, remedy, timed_out=True)
 
 
 def failure(
     verb: str, status: int, stderr: str, environment: t.Mapping[str, str] | None = None, *, has_vanished: bool = False
 ) -> SwarmError:
-    """Return the error for `restic VERB`. It is judged before masking, which can also hit ordinary words and IDs."""
+    """Return the error for `restic VERB`. It is classified before masking, which can also hit ordinary words and IDs."""
     text = _on_one_line(stderr)
-    shown = masked(stderr, environment or {})
+    shown = say.quoted(masked(stderr, environment or {}))
     low = text.lower()
     if "already locked" in low or status == 11:
         return RepositoryInUse(f"run restic {verb}", shown)
@@ -191,9 +198,8 @@ def failure(
     elif verb == "forget" and status == INCOMPLETE:
         remedy = "Remove the keep rules if the storage is append-only"
     elif unread_locks(text):
-        remedy = (
-            "Check that locks/ can be read and written. If no other restic is running, run restic unlock --remove-all"
-        )
+        unlock = say.command("restic unlock --remove-all")
+        remedy = say.text("Check that locks/ can be read and written. If no other restic is running, run {}", unlock)
     elif "unable to create lock" in low:
         remedy = "A backup needs write access to the repository"
     elif suspects_index(text):
@@ -204,7 +210,8 @@ def failure(
         remedy = "The repository may well exist. Check the storage, its address and the credentials, and run again"
     kind = NoRepository if is_absent else FilesVanished if has_vanished else ResticFailed
     ending = f"it was killed by signal {-status}" if status < 0 else f"it exited with status {status}"
-    error = kind(f"run restic {verb}", f"{ending}: {shown[-800:]}" if shown else ending, remedy, status=status)
+    cause = say.text("{}: {}", ending, shown[-800:]) if shown else ending
+    error = kind(f"run restic {verb}", cause, remedy, status=status)
     error.messages = text
     return error
 
@@ -220,7 +227,7 @@ def _not_started(verb: str, error: OSError) -> SwarmError:
         remedy = "Install restic on this host, or run quorate.swarm.prepare"
     else:
         remedy = "Check that the restic on PATH is executable, and built for this host"
-    return CopyFailed(f"run restic {verb}", str(error), remedy)
+    return CopyFailed(f"run restic {verb}", say.quoted(error), remedy)
 
 
 def parse_reply(verb: str, reply: bytes | str, shape: t.Any) -> t.Any:
@@ -260,25 +267,25 @@ class ResticProgram:
         self._observe: Observer | None = None
 
     def with_timeout(self, seconds: float) -> ResticProgram:
-        """A copy with another time limit for each command, in seconds."""
+        """Return a copy with another time limit for each command, in seconds."""
         other = copy.copy(self)
         other._timeout = min(seconds, self._timeout)
         return other
 
     def with_stall(self, seconds: float) -> ResticProgram:
-        """A copy with another limit on the seconds that a command may go without progress."""
+        """Return a copy with another limit on the seconds that a command may go without progress."""
         other = copy.copy(self)
         other._stall = seconds
         return other
 
     def with_variables(self, variables: t.Mapping[str, str]) -> ResticProgram:
-        """A copy with other values in its environment."""
+        """Return a copy with other values in its environment."""
         other = copy.copy(self)
         other._environment = {**self._environment, **variables}
         return other
 
     def observed(self, observe: Observer) -> ResticProgram:
-        """A copy that reports the traffic of a running command to a callback once a second."""
+        """Return a copy that reports the traffic of a running command to a callback once a second."""
         other = copy.copy(self)
         other._observe = observe
         return other
@@ -329,11 +336,11 @@ class ResticProgram:
         return printed.getvalue()
 
     def snapshots(self, *options: str) -> list[dict[str, t.Any]]:
-        """The snapshots that these options of restic snapshots select, oldest first."""
+        """Return the snapshots that these options of restic snapshots select, oldest first."""
         return list(parse_reply("snapshots", self.read(["snapshots", "--json", *options]), _SNAPSHOTS) or ())
 
     def listing(self, *options: str) -> Listing:
-        """The same as snapshots(), with evidence that none was skipped. The only options are --no-lock and --tag TAGS.
+        """List snapshots, and check that restic has skipped none. The only options are --no-lock and --tag TAGS.
 
         restic snapshots ignores a file that it cannot read, and exits with 0. restic list names the files without reading
         them. To compare the two, all snapshots are read, and the tags are matched here.
@@ -352,7 +359,7 @@ class ResticProgram:
         return Listing(snapshots, is_whole=not unreadable, unreadable=tuple(sorted(unreadable)))
 
     def snapshot_ids(self) -> set[str]:
-        """The IDs of all snapshot files, readable or not. A directory is listed without starting restic."""
+        """Return the IDs of all snapshot files, readable or not. A directory is listed without starting restic."""
         address = self._environment.get("RESTIC_REPOSITORY", "")
         if os.path.isabs(address):
             with contextlib.suppress(OSError):
@@ -376,7 +383,7 @@ class ResticProgram:
             timeout=min(self._timeout, _LOCK_WAIT),
             sleep=5,
             tolerate=(RepositoryInUse,),
-            remedy="If no other restic is running, run restic unlock",
+            remedy=say.text("If no other restic is running, run {}", say.command("restic unlock")),
         )
 
     def run_once(
@@ -429,14 +436,13 @@ class ResticProgram:
         if status or command[0] == "snapshots":  # that command skips what it cannot read
             self._raise_lasting_error(command[0], stderr)
         if limit.has_expired:
-            raise _timed_out(
-                command[0], status, stderr, limit.problem, self._environment, can_raise=self._timeout != OPEN_TIMEOUT
-            )
+            can_raise = self._timeout != OPEN_TIMEOUT
+            raise _timed_out(command[0], status, stderr, limit, self._environment, can_raise=can_raise)
         if status:
             has_vanished = status == INCOMPLETE and only_vanished(stderr, directory or Path(os.sep))
             error = failure(command[0], status, stderr, self._environment, has_vanished=has_vanished)
             if self._index_repair and error.remedy == _INDEX_ADVICE:
-                error.remedy = f"{_INDEX_ADVICE}. {self._index_repair}"
+                error.remedy = say.text("{}. {}", _INDEX_ADVICE, self._index_repair)
             lacks_lock = isinstance(error, RepositoryInUse) or unread_locks(stderr)
             if output and output.seekable() and lacks_lock:  # the next attempt starts afresh
                 output.seek(0)
@@ -454,7 +460,7 @@ class ResticProgram:
 
     def _raise_lasting_error(self, verb: str, stderr: str) -> None:
         if lasting := denied_file(stderr, self._directories) or rejected_access(stderr):
-            raise CopyFailed(f"run restic {verb}", masked(lasting.cause, self._environment), lasting.remedy)
+            raise CopyFailed(f"run restic {verb}", _cause_of(lasting, self._environment), lasting.remedy)
 
     def _start(
         self, command: t.Sequence[str], source: t.IO[bytes] | None, stderr: t.IO[bytes], directory: Path | None

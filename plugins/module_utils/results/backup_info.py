@@ -111,7 +111,7 @@ class ArchiveInfo:
     boot: DrillResult | None = None
 
     def to_json(self) -> dict[str, t.Any]:
-        """Omit what the level did not inspect. From the level `raft` on, a null means that autolock is off."""
+        """Encode the fields that the level has inspected. From the level `raft` on, a null means that autolock is off."""
         nullable = {"problem", "error", "manifest"}
         if self.inventory is not None:
             nullable.add("unlock_key_is_current")

@@ -81,9 +81,8 @@ class DataRestoreResult:
     changed: bool = False
     has_work: bool = False  #: like changed, which the keyword changed_when overwrites
     failed_images: dict[str, str] = dataclasses.field(default_factory=dict)  #: the problem of each, by name
-    missing_paths: list[str] = dataclasses.field(
-        default_factory=list
-    )  #: the required paths that do not exist afterwards
+    #: The required paths that do not exist afterwards.
+    missing_paths: list[str] = dataclasses.field(default_factory=list)
     empty_paths: list[str] = dataclasses.field(default_factory=list)  #: the network paths without files
     notes: list[str] = dataclasses.field(default_factory=list)  #: sentences on the mounts inside the restored data
     staged: list[StagedData] = dataclasses.field(default_factory=list)

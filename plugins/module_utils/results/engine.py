@@ -24,10 +24,11 @@ class ContainerStarts:
     def require_started(self) -> None:
         """Raise EngineError if the engine has refused to start a container."""
         if self.failed:
+            start = say.command("docker start {}", say.words(self.failed))
             raise EngineError(
                 "start all standalone containers again",
                 say.join("; ", (say.text("{}: {}", name, cause) for name, cause in self.failed.items())),
-                f"Fix the cause, then run on this host: docker start {' '.join(self.failed)}",
+                say.text("Fix the cause, then run on this host: {}", start),
             )
 
 

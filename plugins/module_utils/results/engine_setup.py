@@ -41,9 +41,8 @@ class EngineUse:
     drivers: list[str] = dataclasses.field(default_factory=list)  #: of its volumes, its networks and its log
     labels: list[str] = dataclasses.field(default_factory=list)  #: names of the engine labels in its constraints
     resources: list[str] = dataclasses.field(default_factory=list)  #: kinds of the generic resources that it reserves
-    overrides: list[str] = dataclasses.field(
-        default_factory=list
-    )  #: the engine's settings and ulimits that it replaces
+    #: The engine's settings and ulimits that it replaces.
+    overrides: list[str] = dataclasses.field(default_factory=list)
     networks: list[str] = dataclasses.field(default_factory=list)  #: the config-only networks behind its networks
     volumes: list[str] = dataclasses.field(default_factory=list)  #: those that its spec names, but does not define
     paths: list[str] = dataclasses.field(default_factory=list)  #: of the host, which it mounts

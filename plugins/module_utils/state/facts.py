@@ -14,6 +14,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..address import host_of
 from ..errors import BadArchive, MissingLibrary, SwarmError, WrongKey
 from ..file_names import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY, RAFT, REQUIRED, ROOT_CA
@@ -209,7 +210,7 @@ class _Reader:
         self, name: str, cause: str, remedy: str = _ANOTHER, kind: type[SwarmError] = BadArchive, **details: t.Any
     ) -> None:
         path = str(self._directory / name)
-        self.problems.append(kind(f"use {path}", cause, remedy, path=path, **details))
+        self.problems.append(kind(say.text("use {}", path), cause, remedy, path=path, **details))
 
     def file(self, name: str, parse: t.Callable[[bytes], Found]) -> Found | None:
         """Parse a small file. Records a problem and returns None if it is missing or invalid."""

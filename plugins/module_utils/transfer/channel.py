@@ -30,7 +30,7 @@ _WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 
 
 def tls_context(directory: str, *, is_server: bool) -> ssl.SSLContext:
-    """A context that trusts the other node's certificate, and no other."""
+    """Return a context that trusts the other node's certificate, and no other."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if is_server else ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     context.check_hostname = False

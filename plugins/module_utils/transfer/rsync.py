@@ -14,6 +14,7 @@ import sys
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..data.files import selinux
 from ..data.files.programs import run_program, stream_program
 from ..data.files.trees import OWN_PREFIX
@@ -64,11 +65,11 @@ class Route:
     port: int
 
     def problem(self) -> str:
-        """Why the server does not answer; empty if it does. The request also resets its idle timeout."""
+        """Say why the server does not answer; empty if it does. The request also resets its idle timeout."""
         try:
             channel.connect(str(self.session.directory), self.address, self.port, []).close()
         except OSError as error:
-            return str(error)
+            return say.quoted(error)
         return ""
 
     def remote_shell(self) -> str:
@@ -114,7 +115,8 @@ class RsyncMirror:
         with self._running(["--checksum", "--dry-run", "--itemize-changes"], attempted) as output:
             if difference := output.readline().decode(errors="replace").strip():
                 remedy = "Check that no process of the source host writes there, and check the target's disk"
-                raise CopyFailed(attempted, f"it differs from the source (rsync: {difference})", remedy)
+                cause = say.text("it differs from the source (rsync: {})", say.quoted(difference))
+                raise CopyFailed(attempted, cause, remedy)
 
     def _copy(self, options: t.Sequence[str], progress: t.Callable[[int], None]) -> None:
         self._drop_extra_links()

@@ -17,6 +17,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..address import LOOPBACK
 from ..data.files.programs import start_program
 from ..data.files.trees import remove_tree
@@ -65,7 +66,8 @@ def _listener(address: str, port: int) -> socket.socket:
     except (OSError, OverflowError) as error:
         if getattr(error, "errno", 0) == errno.EADDRNOTAVAIL and address != LOOPBACK:
             return _listener(LOOPBACK, port)
-        raise Refused(f"listen on port {port} of {address}", str(error), "Choose another move_data_port") from error
+        remedy = "Choose another move_data_port"
+        raise Refused(f"listen on port {port} of {address}", say.quoted(error), remedy) from error
 
 
 def serve(session: Session, listener: socket.socket, idle_timeout: float) -> None:

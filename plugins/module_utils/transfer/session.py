@@ -95,7 +95,7 @@ class Session:
             os.waitpid(child, 0)
 
     def worker(self) -> int:
-        """The process group of the worker; 0 if none runs."""
+        """Return the process group of the worker; 0 if none runs."""
         with contextlib.suppress(FileNotFoundError), open(self.directory / _WORKER, "rb") as lock:
             if not try_lock(lock, fcntl.LOCK_SH):
                 return int(lock.read() or 0)
@@ -128,7 +128,7 @@ def _detach(work: t.Callable[[], None], lock: t.IO[bytes], inherited: t.Collecti
 
 
 def _new_identity() -> tuple[bytes, bytes]:
-    """A key with its self-signed certificate as PEM, and that certificate as DER."""
+    """Return a key with its self-signed certificate as PEM, and that certificate as DER."""
     if not HAS_CRYPTOGRAPHY:
         raise missing_requirement("create a key for the transfer", "cryptography")
     key = ec.generate_private_key(ec.SECP256R1())

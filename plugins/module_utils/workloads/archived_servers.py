@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which services of an archive a restore has to bring to run. Pure."""
+"""Find the services of an archive that must be running after a restore. Pure."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ..raft.workloads import StoredWorkloads, api_service, api_task
 
 
 def clean_exits(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
-    """The tasks of a known server that have exited with status 0, as at a shutdown, and that Swarm does not replace."""
+    """Return the tasks of a known server that have exited with status 0, as at a shutdown, and that Swarm does not replace."""
     if may_have_finished(spec, tasks):
         return []
     return [task for task in abandoned_tasks(spec, tasks) if task.state == "complete"]

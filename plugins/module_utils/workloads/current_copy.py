@@ -106,7 +106,7 @@ def _has_content(evidence: Evidence, node_id: str) -> bool:
 
 
 def _last_chosen(evidence: Evidence) -> tuple[int, CurrentCopy]:
-    """The latest decision, and its time; 0 if there is none."""
+    """Return the time and the node of the latest decision for a copy; the time is 0 if there is none."""
     visited = {evidence.claimed, *(run.node_id for run in evidence.runs)}
     own = [copy for node_id, copy in evidence.copies.items() if node_id in visited]
     decisions = [(time, CurrentCopy(key)) for key, time in evidence.labelled.items() if _may_have(evidence, key)]
@@ -135,7 +135,7 @@ def _last_chosen(evidence: Evidence) -> tuple[int, CurrentCopy]:
 
 
 def _after_stay(evidence: Evidence, home: CurrentCopy, position: int, chosen_at: int) -> CurrentCopy:
-    """Where the current copy is after one more task of the history."""
+    """Decide where the current copy is after the task at this position of the history."""
     run = evidence.runs[position]
     if run.node_id == home.node_id:
         return CurrentCopy(home.node_id)
@@ -150,9 +150,8 @@ def _after_stay(evidence: Evidence, home: CurrentCopy, position: int, chosen_at:
     if new and position and new.since > chosen_at and _was_prepared(new, evidence.runs[position - 1], run):
         if new.filled < run.container_created:
             return CurrentCopy(run.node_id)
-        return CurrentCopy(
-            home.node_id, is_certain=False
-        )  # copied by hand and rewritten since, or only created in advance
+        # It was copied by hand and rewritten since, or only created in advance.
+        return CurrentCopy(home.node_id, is_certain=False)
     if chosen_at:
         return home
     if old is None:
@@ -182,13 +181,12 @@ def _between(evidence: Evidence, old_id: str, new_id: str) -> CurrentCopy:
         return CurrentCopy(old_id)
     if new.filled < old.filled:
         return CurrentCopy(new_id)
-    return CurrentCopy(
-        old_id, is_certain=False
-    )  # the original with all files rewritten, or a volume created in advance
+    # The new one is the original with all files rewritten, or a volume created in advance.
+    return CurrentCopy(old_id, is_certain=False)
 
 
 def _unclaimed(evidence: Evidence) -> list[str]:
-    """The nodes with a copy that no known task has used."""
+    """Return the nodes with a copy that no known task has used."""
     visited = {run.node_id for run in evidence.runs}
     return sorted(key for key in evidence.copies if key not in visited and key not in evidence.of_others)
 
@@ -206,7 +204,7 @@ def _without_history(evidence: Evidence, last: CurrentCopy) -> CurrentCopy:
 
 
 def _older_than_history(evidence: Evidence, choice: CurrentCopy) -> CurrentCopy:
-    """The copy that the task may have left before its history begins."""
+    """Prefer an older copy that the task may have left before its history begins, as an uncertain choice."""
     copy = evidence.copies.get(choice.node_id)
     if copy is None:
         return choice

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the local data of each task is, and whether the task has left it. Pure.
+"""Find where the local data of each task is, and whether the task has left it. Pure.
 
 This file collects the evidence from the task history, the labels and the hosts; current_copy.py weighs it.
 """
@@ -76,12 +76,12 @@ class TaskData:
 
 
 def data_label(service: str, slot: int) -> str:
-    """The node label that declares the data of a slot on that node to be current. Its value is the time of that decision."""
+    """Return the node label that declares the data of a slot on that node to be current. Its value is the time of that decision."""
     return f"quorate.swarm.data.{service}.{slot}"
 
 
 def data_on(service: Json, slot: int, node_id: str, hostname: str, policy: Policy) -> tuple[LocalData, ...]:
-    """The local data of a slot, as it is named on a node. Templates stay where a value is empty.
+    """Return the local data of a slot, as it is named on a node. Templates stay where a value is empty.
 
     In a global service, the node's ID stands for the slot (moby/swarmkit template/context.go).
     """
@@ -95,7 +95,7 @@ def data_on(service: Json, slot: int, node_id: str, hostname: str, policy: Polic
 
 
 def recorded_nodes(spec: Json) -> dict[int, str]:
-    """The node of each slot of a service that an unfinished run has stopped or parked. Raises Refused."""
+    """Return the node of each slot of a service that an unfinished run has stopped or parked. Raises Refused."""
     parking = Parking.of(spec)
     parked = {slot.number: "" if slot.replaced else slot.node for slot in parking.slots} if parking else {}
     return recorded_slots(spec) or parked
@@ -174,10 +174,7 @@ class DataLocator:
         return found
 
     def _of_job(self, service: Json, task: TaskData, runs: t.Sequence[TaskRun]) -> TaskData:
-        """Locate the data of a job.
-
-        Each run may be on another node, so the data of the last run is always the current data.
-        """
+        """Locate the data of a job. Each run may be on another node, so that of the last run is always the current data."""
         if runs:
             last = self._settled(service, dataclasses.replace(task, node=runs[-1].node_id))
             host = self._hosts.get(last.home)
@@ -247,7 +244,7 @@ class DataLocator:
         return False
 
     def _data(self, service: Json, slot: int, node_id: str) -> tuple[LocalData, ...]:
-        """Locate the data of each slot. A service without tasks is represented by its first slot."""
+        """Return the local data of a slot, as it is named on a node. Slot 0, of a service without tasks, counts as slot 1."""
         hostname = self._nodes[node_id].hostname if node_id in self._nodes else ""
         key = service["ID"], slot or 1, node_id
         if key not in self._named:
@@ -256,12 +253,12 @@ class DataLocator:
         return self._named[key]
 
     def _present(self, node_id: str) -> str:
-        """The current node ID of a former node's host. An equal host name alone may be another machine."""
+        """Return the current node ID of a former node's host. An equal host name is not enough: it may be another machine."""
         node = self._map.of(node_id, Match.ADDRESS) if node_id else None
         return node.id if node else ""
 
     def _runs(self, service: Json, slots: t.Mapping[int, t.Sequence[Task]]) -> dict[int, list[TaskRun]]:
-        """The history of each slot, without the nodes that have been removed."""
+        """Return the history of each slot, without the nodes that have been removed."""
         recorded: dict[int, str] = {}
         with contextlib.suppress(Refused):  # the run that needs a damaged label reports it
             recorded = recorded_nodes(service["Spec"])
@@ -391,13 +388,13 @@ class DataLocator:
 
 
 def _recorded_owners(copy: DataCopy, service: str) -> set[int]:
-    """The slots of a service for which a copy was chosen, according to its record."""
+    """Return the slots of a service for which a copy was chosen, according to its record."""
     tasks = (task.rpartition(".") for task in copy.chosen_for)
     return {int(slot) for name, dummy, slot in tasks if name == service and slot.isdecimal()}
 
 
 def _claims_on(hosts: t.Mapping[str, HostStorage]) -> Claims:
-    """The claims that a restore has entered in the copies. Two copies that are claimed for one mount prove nothing."""
+    """Return the claims that a restore has entered in the copies. Two copies that are claimed for one mount prove nothing."""
     holders = collections.defaultdict(list)
     for node_id, host in hosts.items():
         for data, copy in host.stored.items():

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The jobs that must not run again, and when Swarm runs them by itself. Pure."""
+"""Find the finished jobs, and warn of the changes after which Swarm runs them again. Pure."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .workload import Workloads
 
 
 def finished_jobs(workloads: Workloads) -> set[str]:
-    """The IDs of the finished jobs, and of the services that may be such.
+    """Return the IDs of the finished jobs, and of the services that may be such.
 
     A task that has ended under a hold or a parking was stopped by an operation.
     """
@@ -35,7 +35,7 @@ def finished_jobs(workloads: Workloads) -> set[str]:
 
 
 def global_reruns(workloads: Workloads, node_ids: t.Container[str]) -> list[str]:
-    """A warning for each idle global job that runs again if the hosts of these nodes join with new node IDs."""
+    """Return a warning for each idle global job that runs again if the hosts of these nodes join with new node IDs."""
     finished = finished_jobs(workloads)
     lines = []
     places = [place for place in workloads.places if place.node.id in node_ids]
@@ -48,25 +48,21 @@ def global_reruns(workloads: Workloads, node_ids: t.Container[str]) -> list[str]
         names = sorted(place.node.hostname for place in places if qualifies(place, spec["TaskTemplate"]))
         if names:
             kind = f"{activity.value} job" if activity.is_idle else "exited service"
-            lines.append(
-                say.warning(
-                    f"Swarm will run the {kind} {spec['Name']} again if {' or '.join(names)} joins as a "
-                    "new node, because it is global. To prevent that, remove the service before the host joins"
-                )
-            )
+            hosts = say.join(" or ", map(say.node, names))
+            risk = say.text("Swarm will run the {} {} again if {} joins as a new node", kind, spec["Name"], hosts)
+            remedy = "To prevent that, remove the service before the host joins"
+            lines.append(say.warning(say.text("{}, because it is global. {}", risk, remedy)))
     return sorted(lines)
 
 
 def reruns_after_removal(workloads: Workloads, node_ids: t.Container[str]) -> list[str]:
-    """A warning for each finished job that runs again once the swarm no longer lists these nodes."""
+    """Return a warning for each finished job that runs again once the swarm no longer lists these nodes."""
     lines = []
     for service in workloads.services:
         name = service["Spec"]["Name"]
         if hosts := [workloads.hostname(node_id) for node_id in workloads.anchors_of(service) if node_id in node_ids]:
-            lines.append(
-                say.warning(
-                    f"Swarm may run the finished job {name} again when the node of {' or '.join(hosts)} is removed, "
-                    f"because its constraints have changed. To prevent that, first run: docker service scale {name}=0"
-                )
-            )
+            nodes = say.join(" or ", map(say.node, hosts))
+            risk = say.text("Swarm may run the finished job {} again when the node of {} is removed", name, nodes)
+            remedy = say.text("To prevent that, first run: {}", say.command("docker service scale {}=0", name))
+            lines.append(say.warning(say.text("{}, because its constraints have changed. {}", risk, remedy)))
     return sorted(lines)

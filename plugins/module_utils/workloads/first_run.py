@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The node label that keeps the beginning of a task's history when Swarm deletes it with a node entry. Pure.
+"""The node label that records where a task first ran, since Swarm deletes that task with its node entry. Pure.
 
 That task shows where the data of a moved task is. The label records a fact, and chooses no volume.
 """
@@ -22,7 +22,7 @@ def first_run_label(service_id: str, slot: int) -> str:
 
 
 def first_run_labels(workloads: Workloads, former_id: str, successor_id: str) -> dict[str, str]:
-    """The labels for a host's new node: one for each task with local data that began on its former node, and has left."""
+    """Return the labels for a host's new node: one for each task with local data that began on its former node, and has left."""
     with_data = {service["ID"] for service in workloads.services if local_data(service["Spec"], workloads.policy)}
     histories: dict[str, list[Task]] = {}
     for task in sorted(workloads.tasks, key=lambda task: task.created):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What happens to the applications if engines stop or tasks move. Pure; every operation asks impact_of()."""
+"""Work out what happens to the applications if engines stop or tasks move. Pure; every operation asks impact_of()."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import enum
 import functools
 import typing as t
 
+from .. import say
 from ..encoding import Json
 from ..engine.model import Node, Task, is_job
 from ..engine.services.activity import Activity
@@ -86,12 +87,13 @@ class Effect:
     @property
     def where(self) -> str:
         """Service, volumes and node, for messages."""
-        return f"service {self.service} has {', '.join(map(str, self.data))} on {self.node}"
+        return f"service {self.service} has {', '.join(map(str, self.data))} on " + say.node(self.node)
 
     @property
     def loss(self) -> str:
         """Service, lost volumes and node, for messages."""
-        return f"service {self.service} has written to an anonymous volume at {', '.join(self.lost)} on {self.node}"
+        volume = f"an anonymous volume at {', '.join(self.lost)}"
+        return f"service {self.service} has written to {volume} on " + say.node(self.node)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -139,55 +141,58 @@ class Impact:
         return len(self.with_fate(Fate.LEAVES_DATA)), with_data, len(self.interrupted) + len(self.ports), tasks
 
     def refusal(self, attempted: str, *, prefix: str = "", move_option: str = "") -> Refused | None:
-        """The error for tasks that would start without their data. Planners give the prefix `swarm_` of the variables."""
+        """Return the error for tasks that would start without their data. Planners give the prefix `swarm_` of the variables."""
         leaving = self.with_fate(Fate.LEAVES_DATA)
         if self.allow_empty or not leaving:
             return None
-        causes = [f"{effect.where} ({effect.obstacle})" if effect.obstacle else effect.where for effect in leaving]
-        move = f"Add -e {move_option}=true to move the data first" if move_option else "Run quorate.swarm.move_data"
+        causes = [effect.where + (say.text(" ({})", effect.obstacle) if effect.obstacle else "") for effect in leaving]
+        move = "Run quorate.swarm.move_data"
+        if move_option:
+            move = say.text("Add {} to move the data first", say.options({move_option: "true"}))
+        lists = say.join(" or ", (say.option(f"{prefix}{kind}_volumes") for kind in ("disposable", "shared")))
+        allow = say.switch(f"{prefix}allow_empty_volumes", "=true")
         return Refused(
             attempted,
-            f"tasks would start on another node without their data: {'; '.join(causes)}",
-            f"{move}, list the volumes in {prefix}disposable_volumes or "
-            f"{prefix}shared_volumes, or set {prefix}allow_empty_volumes=true",
+            "tasks would start on another node without their data: " + say.join("; ", causes),
+            say.text("{}, list the volumes in {}, or {}", move, lists, allow),
             services=sorted({effect.service for effect in leaving}),
         )
 
     def require_data_stays(self, attempted: str, *, prefix: str = "", move_option: str = "") -> None:
-        """Raise the refusal, if there is one."""
+        """Refuse if tasks would start on another node without their data."""
         refusal = self.refusal(attempted, prefix=prefix, move_option=move_option)
         if refusal is not None:
             raise refusal
 
     def loss_refusal(self, attempted: str, *, prefix: str = "") -> Refused | None:
-        """The error for tasks that would lose the content of an anonymous volume, which neither a hold nor a move keeps."""
+        """Return the error for tasks that would lose the content of an anonymous volume, which neither a hold nor a move keeps."""
         losing = [effect for effect in self.effects if effect.lost]
         if self.allow_empty or not losing:
             return None
         entries = sorted({f"{effect.service}:{target}" for effect in losing for target in effect.lost})
         return Refused(
             attempted,
-            f"new tasks would start with empty volumes: {'; '.join(effect.loss for effect in losing)}",
+            "new tasks would start with empty volumes: " + say.join("; ", (effect.loss for effect in losing)),
             "Copy the files into a named volume, and mount it at that path. "
-            f"If they may be lost, add {','.join(entries)} to {prefix}disposable_volumes",
+            f"If they may be lost, add {','.join(entries)} to " + say.option(f"{prefix}disposable_volumes"),
             services=sorted({effect.service for effect in losing}),
         )
 
     def require_no_loss(self, attempted: str, *, prefix: str = "") -> None:
-        """Raise the loss refusal, if there is one."""
+        """Refuse if tasks would lose the content of an anonymous volume."""
         refusal = self.loss_refusal(attempted, prefix=prefix)
         if refusal is not None:
             raise refusal
 
     def require_takers(self, attempted: str, *, allowed_by: str, move_option: str = "") -> None:
-        """Refuse a drain that would strand a service, naming the options that move its data or allow it."""
+        """Refuse a drain that would stop tasks which no other node can run. Only a role passes `move_option`."""
         names = sorted({effect.service for effect in self.stranded})
         if not names:
             return
-        allow = f"add -e {allowed_by}=true" if move_option else f"set {allowed_by}"  # only a role has a move_option
-        remedy = f"Make another node active, change the constraints, or {allow} to stop these tasks anyway"
+        allow = "add " + say.options({allowed_by: "true"}) if move_option else say.switch(allowed_by)
+        remedy = say.text("Make another node active, change the constraints, or {} to stop these tasks anyway", allow)
         if move_option and any(effect.data for effect in self.stranded):
-            remedy += f". To move services with their data, add -e {move_option}=true"
+            remedy += say.text(". To move services with their data, add {}", say.options({move_option: "true"}))
         raise Refused(
             attempted,
             f"{len(names)} service(s) have tasks there that no other node can run: {', '.join(names)}; a task can move only if it has no local data, and "
@@ -198,7 +203,7 @@ class Impact:
         )
 
     def with_idle_nodes(self, node_ids: t.Container[str]) -> Impact:
-        """The impact if these nodes run nothing any more: nothing stops there, but their data still matters."""
+        """Return the impact if these nodes run nothing any more: nothing stops there, but their data still matters."""
         effects = [
             effect
             for effect in self.effects
@@ -207,7 +212,7 @@ class Impact:
         return dataclasses.replace(self, effects=tuple(effects))
 
     def lines(self) -> list[str]:
-        """The lines of a plan. Services with the same outcome on a node share a line, and so do such nodes."""
+        """Return the lines of a plan. Services with the same outcome on a node share a line, and so do such nodes."""
         names: dict[tuple[str, str], list[str]] = collections.defaultdict(list)
         for effect in self.effects:
             names[effect.node, _outcome(effect, self.event)].append(effect.service)
@@ -223,7 +228,7 @@ class Impact:
         until = "until the node is back" if self.event.returns else "here"
         for node, closed in sorted(ports.items()):
             nodes[f"published port{'s' if len(closed) > 1 else ''} {', '.join(closed)} will close {until}"].append(node)
-        return [f"{', '.join(alike)}: {sentence}" for sentence, alike in nodes.items()]
+        return [say.text("{}: {}", say.nodes(alike), sentence) for sentence, alike in nodes.items()]
 
 
 def impact_of(
@@ -234,7 +239,7 @@ def impact_of(
     avoid: t.Collection[str] = (),
     service_ids: t.Container[str] | None = None,
 ) -> Impact:
-    """Say what happens to the applications when an event hits some nodes at the same time.
+    """Work out what happens to the applications when an event hits some nodes at the same time.
 
     Args:
         workloads: What runs in the swarm.
@@ -265,7 +270,7 @@ def impact_of(
 def _closed_ports(
     workloads: Workloads, service: Json, hit: t.Collection[str], *, stopping: t.Collection[str]
 ) -> t.Iterator[ClosedPort]:
-    """The ports of a service that close when its tasks stop on the nodes `hit`, and the engines of `stopping` stop.
+    """Yield the ports of a service that close when its tasks stop on the nodes `hit`, and the engines of `stopping` stop.
 
     Every engine listens on a port in ingress mode, also on a drained node. A port in host mode belongs to the task.
     """
@@ -283,14 +288,14 @@ def _closed_ports(
 
 
 def unpinned(workloads: Workloads) -> list[Effect]:
-    """The tasks that Swarm would start without their data if their node failed. A declared job may run anywhere."""
+    """Find the tasks that Swarm would start without their data if their node failed. Declared jobs are left out."""
     servers = {service["ID"] for service in workloads.services if not is_declared_job(service["Spec"])}
     impacts = (impact_of(workloads, [node_id], Event.DRAIN, service_ids=servers) for node_id in workloads.nodes)
     return [effect for impact in impacts for effect in impact.with_fate(Fate.LEAVES_DATA)]
 
 
 def evicted_services(workloads: Workloads, changed: Node) -> set[str]:
-    """IDs of the services whose tasks Swarm takes off a node that gets this role and these labels. Tasks with a hold stay."""
+    """Return the IDs of the services whose tasks Swarm takes off a node that gets this role and these labels. Held ones stay."""
     after = [place.with_node(changed) for place in workloads.places if place.node.id == changed.id]
     evicted = set()
     for service in workloads.services:
@@ -399,7 +404,7 @@ class _ServiceOnNode:
         return False
 
     def _other_candidates(self) -> list[str]:
-        """IDs of the other nodes that could get these tasks. A down or drained node may return at any time."""
+        """Return the IDs of the other nodes that could get these tasks. A down or drained node may return at any time."""
         others = [place for place in self.workloads.places if place.node.id != self.node_id]
         qualified = sorted(place.node.id for place in others if qualifies(place, self.template))
         return [node for node in qualified if node in self.away or self.counts[node] < most_per_node(self.spec)]
@@ -421,7 +426,7 @@ class _ServiceOnNode:
         return sum(max(0, most - self.counts[node]) for node, most in room.items()) >= len(leaving)
 
     def _obstacle(self) -> str:
-        """Why no hold can keep the tasks on their node; empty when one can.
+        """Say why no hold can keep the tasks on their node; empty when one can.
 
         Swarm places all slots of a service by the same rules, so a hold must leave this node as the only one with room.
         """
@@ -433,7 +438,7 @@ class _ServiceOnNode:
         if held is not None and held.node == self.node_id:
             return ""
         if held is not None and (held.move or any(task.id in held.tasks for task in self.all_tasks)):
-            return f"another run holds it on {self.workloads.hostname(held.node)}"
+            return "another run holds it on " + say.node(self.workloads.hostname(held.node))
         if self.is_job:
             return "a change to its placement would run the job again"
         if self.update not in _UPDATE_ENDED:
@@ -460,7 +465,7 @@ class _ServiceOnNode:
 
 
 def _outcome(effect: Effect, event: Event) -> str:
-    """What will happen to the tasks of an effect, as the rest of a sentence about the service."""
+    """Say what will happen to the tasks of an effect, as the rest of a sentence about the service."""
     data = ", ".join(map(str, effect.data))
     stops = "will be down" if effect.is_outage else "will stop here"
     waits = f"{stops} until the node is back" if event.returns else stops

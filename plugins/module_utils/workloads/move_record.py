@@ -14,6 +14,7 @@ import hashlib
 import json
 import typing as t
 
+from .. import say
 from ..encoding import Json, encode
 from ..engine.services.activity import Activity
 from ..engine.services.storage import LocalData, mounts_of
@@ -27,10 +28,15 @@ MOVE = "quorate.swarm.move"
 HOME = "quorate.swarm.home."
 #: Begins the ID of a move, which stands for the recovery point in the label of a stopped service.
 MOVE_ID = "move-"
-CONTINUE_MOVE = "ansible-playbook quorate.swarm.move_data"
-CANCEL_MOVE = f"{CONTINUE_MOVE} -e move_data_cancel=true"
-FINISH_MOVE = f"To finish that move, run: {CONTINUE_MOVE}. To cancel it, add -e move_data_cancel=true"
-DISCARD_WRITES = f"To return to the older data of the source, run: {CANCEL_MOVE} -e move_data_discard_writes=true"
+CONTINUE_MOVE = say.playbook("move_data")
+CANCEL_MOVE = say.playbook("move_data", {"move_data_cancel": "true"})
+FINISH_MOVE = say.text(
+    "To finish that move, run: {}. To cancel it, add {}", CONTINUE_MOVE, say.options({"move_data_cancel": "true"})
+)
+DISCARD_WRITES = say.text(
+    "To return to the older data of the source, run: {}",
+    say.playbook("move_data", {"move_data_cancel": "true", "move_data_discard_writes": "true"}),
+)
 #: Version 1 lacks the fields activity, has_served, last_task and strays.
 _VERSION = 2
 _T = t.TypeVar("_T")
@@ -151,7 +157,7 @@ class Move:
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str] | None) -> Move | None:
-        """The unfinished move of a swarm with these labels. Raises Refused."""
+        """Return the unfinished move of a swarm with these labels. Raises Refused."""
         if not labels or MOVE not in labels:
             return None
         try:
@@ -176,13 +182,13 @@ def _instance(kind: t.Callable[..., _T], record: Json) -> _T:
 
 
 def mounts_digest(spec: Json) -> str:
-    """A digest of a service's volumes and paths. Their names may contain Go templates, which Ansible must not render."""
+    """Return a digest of a service's volumes and paths. Their names may contain Go templates, which Ansible must not render."""
     sources = sorted(mount["Source"] for mount in mounts_of(spec) if mount.get("Source"))
     return hashlib.sha256(json.dumps(sources).encode()).hexdigest()[:16]
 
 
 def home_constraint(service: str) -> str:
-    """Confines a service to several nodes. Constraints have no "or"."""
+    """Return the constraint that confines a service to the nodes with its HOME label. Constraints have no "or"."""
     return f"node.labels.{HOME}{service}==true"
 
 

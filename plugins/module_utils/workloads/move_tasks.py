@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the tasks of its services tell a move: which ones to restart, and where they may have written. Pure."""
+"""Decide from the tasks of a move's services which ones to restart, and where they may have written. Pure."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .move_record import Move, MovedService, Stray
 
 
 def activity_for_move(spec: Json, activity: Activity, *, is_job: bool) -> Activity:
-    """How a move treats a replicated service.
+    """Classify a replicated service for a move.
 
     FINISHED stands for every job that Swarm would not run again by itself, and RESTING for every job that it would.
     """
@@ -33,7 +33,7 @@ def activity_for_move(spec: Json, activity: Activity, *, is_job: bool) -> Activi
 
 
 def writers(move: Move, specs: t.Mapping[str, Json], tasks: t.Iterable[Task]) -> list[Task]:
-    """The tasks of a move that have had a process and a writable mount since its stop. `specs` is by service ID."""
+    """Return the tasks of a move that have had a process and a writable mount since its stop. `specs` is by service ID."""
     own = {
         service.id
         for service in move.services
@@ -50,7 +50,7 @@ def may_have_written_to_target(move: Move, specs: t.Mapping[str, Json], tasks: t
 def find_strays(
     move: Move, specs: t.Mapping[str, Json], tasks: t.Iterable[Task], nodes: t.Iterable[Node], *, is_in_place: bool
 ) -> list[Stray]:
-    """Add the tasks that have run away from their data to the recorded ones. The source reports writes to it by itself."""
+    """Return the recorded strays, and the tasks that have since run on a node without their data. The source reports its own writes."""
     services = {moved.id: moved for moved in move.services}
     hostnames = {node.id: node.hostname for node in nodes}
     found = list(move.strays)

@@ -9,6 +9,7 @@ import dataclasses
 import re
 import typing as t
 
+from .. import say
 from ..encoding import Json
 from ..engine.services.placement import constraints_of
 from .node_map import NodeMap
@@ -45,7 +46,7 @@ def with_node(constraint: str, name: str) -> str:
 
 
 def constraint_changes(service: str, pairs: t.Iterable[tuple[str, str]]) -> list[str]:
-    """A line of a plan for each of these old and new constraints that differ."""
+    """Return a line of the plan for each pair of an old and a new constraint that differ."""
     return [
         f"service {service} will get the constraint {new} instead of {old}. Change your stack file too"
         for old, new in pairs
@@ -74,4 +75,4 @@ def _carried_over(constraint: str, nodes: NodeMap) -> tuple[str, str]:
     if node.id == named.node_id:
         return constraint, ""
     new = with_node(constraint, node.id)
-    return new, f"constraint {new} ({node.hostname}) instead of {constraint}"
+    return new, say.text("constraint {} ({}) instead of {}", new, say.node(node.hostname), constraint)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which node or host replaces which node. Pure.
+"""Decide which node or host replaces which former node. Pure.
 
 A host that joins again gets a new node ID, and a rebuilt host has only the name of the old one. So a match has a strength,
 and what cannot be undone asks for a strong one.
@@ -44,7 +44,7 @@ class Machine:
         return cls(node.id, node.hostname, "", node.places, frozenset(former_ids), node.state == "ready")
 
     def match(self, former: Machine) -> Match:
-        """How strongly this machine is known to replace a former one. Like Swarm, it ignores the case of host names."""
+        """Rate the evidence that this machine replaces a former one. Like Swarm, it ignores the case of host names."""
         if former.node_id and former.node_id == self.node_id:
             return Match.NODE_ID
         if former.node_id and former.node_id in self.former_ids:
@@ -61,7 +61,7 @@ class Machine:
 
 
 def successor_of(former: Machine, machines: t.Iterable[Machine], least: Match = Match.INVENTORY_NAME) -> Machine | None:
-    """The best match for a former node, preferring machines that are up. None if there is none, or two are equally good."""
+    """Return the best match for a former node, preferring machines that are up. None if there is none, or two are equally good."""
     ranks = [((machine.is_up, machine.match(former)), machine) for machine in machines]
     ranks = [(rank, machine) for rank, machine in ranks if rank[1] >= least]
     for rank in sorted({rank for rank, dummy in ranks}, reverse=True):
@@ -72,7 +72,7 @@ def successor_of(former: Machine, machines: t.Iterable[Machine], least: Match = 
 
 
 def former_nodes(machine: Machine, nodes: t.Iterable[Node]) -> list[Node]:
-    """The entries that a machine has left behind in the list of nodes, which can be removed once it has joined."""
+    """Return the entries that a machine has left behind in the list of nodes, which can be removed once it has joined."""
     found = []
     for node in nodes:
         match = machine.match(Machine.of(node))
@@ -106,15 +106,15 @@ class NodeMap:
         self._found: dict[tuple[str, Match], Node | None] = {}
 
     def hostname_of(self, former_id: str) -> str:
-        """The former host name of a node, or its ID where that is unknown."""
+        """Return the former host name of a node, or its ID where that is unknown."""
         return self._hostnames.get(former_id) or former_id
 
     def new_hostname(self, hostname: str) -> str:
-        """The name that the user has given in place of a former one; empty if there is none."""
+        """Return the name that the user has given in place of a former one; empty if there is none."""
         return self._renamed.get(hostname.lower(), "")
 
     def of(self, former_id: str, least: Match = Match.HOSTNAME) -> Node | None:
-        """The node in the place of a former one, which may be that node itself."""
+        """Return the node in the place of a former one, which may be that node itself."""
         if (former_id, least) not in self._found:
             found = successor_of(self._former(former_id), self._machines, least)
             self._found[former_id, least] = self._nodes[found.node_id] if found else None

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .. import say
 from ..encoding import Json
 from ..engine.model import Node, find_nodes
 from ..engine.quorum import Reason, majority, managers_of, reachable_without
@@ -69,9 +70,8 @@ def find_node(nodes: t.Sequence[Node], wanted: str) -> Node | None:
     found = find_nodes(nodes, wanted)
     if len(found) > 1:
         shown = ", ".join(f"{node.id} ({node.role}, {node.state})" for node in found)
-        raise Refused(
-            f"find node {wanted}", f"{len(found)} nodes have this host name: {shown}", "Name the node by its ID"
-        )
+        cause = f"{len(found)} nodes have this host name: {shown}"
+        raise Refused(f"find node {wanted}", cause, "Name the node by its ID")
     return found[0] if found else None
 
 
@@ -94,7 +94,7 @@ def membership(nodes: t.Iterable[Node], node_id: str) -> str:
 
 
 def demotion_reasons(nodes: t.Iterable[Node], node: Node) -> list[Reason]:
-    """Reasons why this node may not leave the quorum: a majority of the remaining managers must be reachable.
+    """Return why a manager may not be demoted: a majority of the remaining managers must be reachable.
 
     Swarm's own guard has the same aim, but gives no numbers (docs/development/swarm_behaviour.md, Members).
     """
@@ -102,13 +102,15 @@ def demotion_reasons(nodes: t.Iterable[Node], node: Node) -> list[Reason]:
         return []
     staying = [other for other in managers_of(nodes) if other.id != node.id]
     if not staying:
-        return [Reason("last_manager", f"{node.name} is the last manager", "Promote another node first")]
+        return [Reason("last_manager", say.text("{} is the last manager", node.name), "Promote another node first")]
     # Until an entry is down, it may be the one that votes at a shared raft address.
     reachable = len(reachable_without(staying, [] if node.state == "down" else [node]))
     needed = majority(len(staying))
     if reachable >= needed:
         return []
-    message = f"without {node.name}, {reachable} of {len(staying)} managers are reachable, {needed} are needed"
+    message = say.text(
+        "without {}, {} of {} managers are reachable, {} are needed", node.name, reachable, len(staying), needed
+    )
     remedy = "Bring unreachable managers back first, or demote those that are permanently lost"
     return [Reason("demotion_loses_quorum", message, remedy)]
 
@@ -119,7 +121,7 @@ def require_demotable(nodes: t.Sequence[Node], node: Node, *, this_node_id: str)
     A manager by role that is no member of the raft cluster cannot be demoted (moby/swarmkit manager/controlapi/node.go:
     "can't find manager in raft memberlist").
     """
-    attempted = f"demote {node.name}"
+    attempted = say.text("demote {}", node.name)
     if node.id == this_node_id:
         raise Refused(
             attempted,
@@ -141,7 +143,7 @@ def leads(nodes: t.Sequence[Node], node: Node, *, this_node_id: str) -> bool:
     """Whether a manager is the leader. Refuses a leader that cannot be demoted temporarily."""
     seen = membership(nodes, node.id)
     if seen in ("absent", "outside", "worker"):
-        attempted = f"make {node.name} hand over its leadership"
+        attempted = say.text("make {} hand over its leadership", node.name)
         raise Refused(attempted, "it is not a manager of this swarm", "Name a manager")
     if seen == "leader":
         require_demotable(nodes, node, this_node_id=this_node_id)
@@ -170,7 +172,7 @@ def changed_spec(
 
 
 def spec_of(node: Node) -> dict[str, t.Any]:
-    """The API spec of a node, as far as an operator sets it."""
+    """Return the API spec of a node, as far as an operator sets it."""
     return {"Role": node.role, "Availability": node.availability, "Labels": dict(node.labels)}
 
 
@@ -178,7 +180,7 @@ def require_promotable(node: Node) -> None:
     """Refuse to promote a node that could not become a manager now."""
     if node.state != "ready":
         remedy = "Start its engine, and check that it can reach the managers"
-        raise Refused(f"promote {node.name}", f"it is {node.state}, not ready", remedy)
+        raise Refused(say.text("promote {}", node.name), f"it is {node.state}, not ready", remedy)
 
 
 def removal_needs_demotion(nodes: t.Sequence[Node], node: Node, *, force: bool, this_node_id: str) -> bool:
@@ -191,7 +193,7 @@ def removal_needs_demotion(nodes: t.Sequence[Node], node: Node, *, force: bool, 
         require_demotable(nodes, node, this_node_id=this_node_id)
     if node.state != "down" and not force:
         raise Refused(
-            f"remove {node.name}",
+            say.text("remove {}", node.name),
             f"it is {node.state}, not down; if removed now, it would keep running tasks as if it were still a member",
             "Make it leave first (swarm_member with state absent, after a demotion), or set force",
         )
@@ -209,14 +211,14 @@ def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -
     """
 
     def rank(other: Node) -> tuple[int, bool, int]:
-        """Those that are named come first, then managers, then those that were changed last."""
+        """Sort the named nodes first, then managers, then those that were changed last."""
         place = replaces.index(other.id) if other.id in replaces else len(replaces)
         return (place, other.role != "manager", -other.version)
 
     former = sorted(former_nodes(Machine.of(node, replaces), nodes), key=rank)
     for other in former:
         if other.manager is not None:
-            attempted = f"let {node.name} take the place of {other.id}"
+            attempted = say.text("let {} take the place of {}", node.name, other.id)
             remedy = "Demote it first, if the quorum holds without it"
             raise Refused(attempted, "the former node is a member of the quorum", remedy)
     source = next((other for other in former if not is_unconfigured(other) and not _is_waiting(other)), None)
@@ -242,7 +244,7 @@ def _is_waiting(node: Node) -> bool:
 
 
 def as_in_service(workloads: Workloads) -> Workloads:
-    """The workloads with the availability that nodes in maintenance will have again."""
+    """Return the workloads with the availability that nodes in maintenance will have again."""
     places = []
     for place in workloads.places:
         absence = MaintenanceRecord.of(place.node.labels)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .. import say
 from ..errors import Refused
 from .move_record import HOME
 
@@ -53,9 +54,10 @@ def merged_settings(
         elif label in chosen:
             labels[label] = chosen[label]
         else:
-            places = " and ".join(f"{value} on {hostname}" for hostname, value in by_node.items())
-            conflicts.append(f"the label {label} is {places}")
+            places = say.join(" and ", (f"{value} on " + say.node(hostname) for hostname, value in by_node.items()))
+            conflicts.append(say.text("the label {} is {}", label, places))
     if conflicts:
-        raise Refused(f"give {host} the labels of {' and '.join(nodes)}", "; ".join(conflicts), remedy)
+        attempted = say.text("give {} the labels of {}", host, say.join(" and ", map(say.node, nodes)))
+        raise Refused(attempted, say.join("; ", conflicts), remedy)
     availability = min((node.availability for node in nodes.values()), key=_AVAILABILITIES.index)
     return NodeSettings(labels, availability)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .. import say
 from ..encoding import Json
 from ..engine.model import Node
 from ..errors import Refused
@@ -21,20 +22,21 @@ _FINISH_MAINTENANCE = "Run again when that run has ended. If it was interrupted,
 
 
 def restore_in_progress(attempted: str, services: t.Iterable[Json]) -> Refused | None:
-    """The refusal to maintain a node while restore_data or move_data has stopped a service."""
+    """Return the refusal to maintain a node while restore_data or move_data has stopped a service."""
     return _stopped_services(attempted, services) if is_refused(Operation.MAINTAIN, Ongoing.STOPPED_SERVICE) else None
 
 
 def _stopped_services(attempted: str, services: t.Iterable[Json]) -> Refused | None:
-    """The refusal if restore_data or move_data has stopped any of these services."""
+    """Return the refusal if restore_data or move_data has stopped any of these services."""
     services = list(services)
     if names := being_restored(service for service in services if is_being_moved(service["Spec"])):
-        remedy = f"Run again when that run has ended. If it was interrupted: {FINISH_MOVE}"
+        remedy = say.text("Run again when that run has ended. If it was interrupted: {}", FINISH_MOVE)
         return Refused(attempted, f"move_data has stopped {', '.join(names)}", remedy, services=names)
     names = being_restored(services)
     if not names:
         return None
-    remedy = "Run again when that run has ended. If it was interrupted, run it again, or with restore_data_cancel=true"
+    cancel = say.literal("restore_data_cancel=true")
+    remedy = say.text("Run again when that run has ended. If it was interrupted, run it again, or with {}", cancel)
     return Refused(attempted, f"restore_data is replacing the data of {', '.join(names)}", remedy, services=names)
 
 
@@ -73,20 +75,19 @@ def require_in_service(operation: Operation, attempted: str, nodes: t.Iterable[N
     absent = (node for node in nodes if IN_MAINTENANCE in node.labels)
     names = [node.name for node in absent if is_refused(operation, Ongoing.MAINTENANCE, shares_node=node.id in needed)]
     if names:
-        raise Refused(
-            attempted, f"maintain has taken {', '.join(names)} out of service", _FINISH_MAINTENANCE, nodes=names
-        )
+        cause = say.text("maintain has taken {} out of service", say.join(", ", names))
+        raise Refused(attempted, cause, _FINISH_MAINTENANCE, nodes=names)
 
 
 def run_in_progress(attempted: str, nodes: t.Iterable[Node], services: t.Iterable[Json], now: float) -> Refused | None:
-    """The refusal to stop a manager while maintain works on one, or restore_data has stopped a service. Pure."""
+    """Return the refusal to stop a manager while maintain works on one, or restore_data has stopped a service. Pure."""
     for node in nodes:
         absence = MaintenanceRecord.of(node.labels)
         if absence is None:
             continue
         age = now - moment(absence.since)
         if is_refused(Operation.STOP_MANAGER, Ongoing.MAINTENANCE, is_on_manager=absence.role == "manager", age=age):
-            cause = f"maintain has had the manager {node.name} out of service since {absence.since}"
+            cause = say.text("maintain has had the manager {} out of service since {}", node.name, absence.since)
             return Refused(attempted, cause, _FINISH_MAINTENANCE, nodes=[node.name])
     recent = (service for service in services if _is_recent(service, now))
     return _stopped_services(attempted, recent)

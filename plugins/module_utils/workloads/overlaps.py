@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which operations may overlap. Pure; docs/reference/rules.md has the same table for users.
+"""The table of the operations that may not overlap. Pure; docs/reference/rules.md has the same table for users.
 
 Apart from these rules, the locks of a host (data/volumes/lock.py, host/daemon.py) let its modules run only one at a time.
 """

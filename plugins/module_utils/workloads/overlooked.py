@@ -22,7 +22,7 @@ def waiting_tasks(workloads: Workloads, service: Json) -> list[Task]:
 
 
 def nodes_with_room(workloads: Workloads, service: Json) -> set[str]:
-    """The IDs of the nodes that could take one more task of a service."""
+    """Return the IDs of the nodes that could take one more task of a service."""
     counts = collections.Counter(task.node_id for task in workloads.active_tasks[service["ID"]])
     room = capacity_by_node(service, workloads.places, workloads.tasks)
     return {node_id for node_id, most in room.items() if most > counts[node_id]}

@@ -9,9 +9,9 @@ import collections
 import dataclasses
 import enum
 import functools
-import shlex
 import typing as t
 
+from .. import say
 from ..encoding import Json
 from ..engine.model import Node, Task
 from ..engine.services.host_storage import HostStorage
@@ -98,7 +98,7 @@ class ParkedService:
         return len(homes) == 1 and all(map(self.data, self.parking.slots))
 
     def hold(self) -> Hold | None:
-        """A hold that starts the remaining slots without standby tasks, if all belong on one node and only it has room."""
+        """Return a hold that starts the remaining slots without standby tasks, if all belong on one node and only it has room."""
         homes = {node for verdict in self.unsettled for node in verdict.nodes}
         if {verdict.state for verdict in self.unsettled} != {SlotState.NO_STANDBY} or len(homes) != 1:
             return None
@@ -127,12 +127,12 @@ class ParkedService:
         if not self.data(slot):
             return self._anywhere(slot, standby)
         if slot.node in self.awaited:
-            return SlotStatus(slot, SlotState.CHANGING, f"{slot.hostname} has not reported its tasks yet")
+            return SlotStatus(slot, SlotState.CHANGING, say.node(slot.hostname) + " has not reported its tasks yet")
         if self._has_old_container(slot):
             return SlotStatus(slot, SlotState.WAITING, "its previous container is still running")
         home = self._home(slot)
         if home and home.id in self.hosts and any(map(self.hosts[home.id].is_undecided, self.data(slot))):
-            reason = f"{home.hostname} has other content there. Only a choice in a repeated restore starts it"
+            reason = say.node(home.hostname) + " has other content there. Only a choice in a repeated restore starts it"
             return SlotStatus(slot, SlotState.WAITING, reason, (home.id,))
         if home is None or home.id not in self._eligible:
             if self.workloads.policy.allow_empty:
@@ -141,9 +141,8 @@ class ParkedService:
                 return SlotStatus(slot, SlotState.WAITING, "no node has come back with that data")
             return SlotStatus(slot, SlotState.WAITING, self._why_not_on(home), (home.id,))
         if standby is None or self._is_shut_out(standby, home):
-            return SlotStatus(
-                slot, SlotState.NO_STANDBY, "its standby task has failed or was removed by an update", (home.id,)
-            )
+            reason = "its standby task has failed or was removed by an update"
+            return SlotStatus(slot, SlotState.NO_STANDBY, reason, (home.id,))
         return SlotStatus(slot, SlotState.STARTABLE, standby.error or "its task has not been scheduled", (home.id,))
 
     def _is_shut_out(self, standby: Task, home: Node) -> bool:
@@ -155,45 +154,49 @@ class ParkedService:
         place = next(place for place in self.workloads.places if place.node.id == home.id)
         unmet = [constraint for constraint in constraints_of(self.service["Spec"]) if not place.meets(constraint)]
         if not unmet:
-            return f"{home.hostname} cannot take it ({home.state}, {home.availability})"
+            return say.text("{} cannot take it ({}, {})", say.node(home.hostname), home.state, home.availability)
         options = [word for constraint in unmet for word in ("--constraint-rm", constraint)]
         if len(self.parking.slots) == 1:
             options += ["--constraint-add", f"node.id=={home.id}"]
         # Resolving the image would replace the platform that blocks the tasks.
-        command = shlex.join(["docker", "service", "update", "--detach", "--no-resolve-image", *options, self.name])
-        return (
-            f"its current data is on {home.hostname}, which does not meet {' and '.join(unmet)}. Change that node, or "
-            f"the constraint ({command}), and run quorate.swarm.bring_nodes_back"
+        command = say.command("docker service update --detach --no-resolve-image {} {}", say.words(options), self.name)
+        return say.text(
+            "its current data is on {}, which does not meet {}. Change that node, or the constraint ({}), "
+            "and run quorate.swarm.bring_nodes_back",
+            say.node(home.hostname),
+            " and ".join(unmet),
+            command,
         )
 
     def _judge_task(self, slot: ParkedSlot, task: Task) -> SlotStatus:
         """Judge a slot whose task has a node. The swarm lists a task as running until that node says otherwise."""
         node = self.workloads.nodes.get(task.node_id)
         host = self.hosts.get(task.node_id)
-        name = self.workloads.hostname(task.node_id)
+        name = say.node(self.workloads.hostname(task.node_id))
         has_data = bool(self.data(slot))
         allow_empty = self.workloads.policy.allow_empty
         is_stored = task.id == slot.task
         if task.state in ENDED or node is None or node.state == "down":
             return SlotStatus(slot, SlotState.CHANGING, "its task has just ended")
         if is_stored and node.id in self.awaited:
-            return SlotStatus(slot, SlotState.CHANGING, f"{name} has not reported its tasks yet")
+            return SlotStatus(slot, SlotState.CHANGING, name + " has not reported its tasks yet")
         if node.state != "ready":
             restart = self.service["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
             if (has_data and not allow_empty) or restart.get("Condition") == "none":
-                return SlotStatus(slot, SlotState.WAITING, f"{name} has not reconnected")
+                return SlotStatus(slot, SlotState.WAITING, name + " has not reconnected")
             return SlotStatus(slot, SlotState.SETTLED, is_empty=has_data)
         if (
             is_stored
             and host is not None
             and not any(container.running and container.task == task.id for container in host.tasks)
         ):
-            return SlotStatus(slot, SlotState.CHANGING, f"{name} has not reported the end of its task yet")
+            return SlotStatus(slot, SlotState.CHANGING, name + " has not reported the end of its task yet")
         is_resting = self.parking.unawaited and task.desired == "ready"
         if has_data and task.state != "running" and not is_resting:
-            return SlotStatus(slot, SlotState.CHANGING, f"its task on {name} is still {task.state}")
+            return SlotStatus(slot, SlotState.CHANGING, say.text("its task on {} is still {}", name, task.state))
         if has_data and is_stored and slot.outdated and not allow_empty:
-            reason = f"it runs, but an unfinished update would move it (docker service rollback {self.name} ends that)"
+            command = say.command("docker service rollback {}", self.name)
+            reason = say.text("it runs, but an unfinished update would move it ({} ends that)", command)
             return SlotStatus(slot, SlotState.WAITING, reason)
         return SlotStatus(slot, SlotState.SETTLED, nodes=(node.id,))
 
@@ -208,7 +211,7 @@ class ParkedService:
         return eligible_nodes(self.workloads.places, without_parking(self.service["Spec"]))
 
     def _home(self, slot: ParkedSlot) -> Node | None:
-        """The node with the data of a slot. A volume of that name on any other node may be an old copy."""
+        """Return the node with the data of a slot. A volume of that name on any other node may be an old copy."""
         nodes = self.workloads.nodes
         data = self.data(slot)
         with_data = [nodes[key] for key, host in self.hosts.items() if key in nodes and host.has(data)]

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import copy
 import dataclasses
-import shlex
 import typing as t
 
+from .. import say
 from ..encoding import Json
 from ..engine.model import Task, is_job, replicas_of
 from ..engine.services.placement import constraints_of, is_active
@@ -39,7 +39,7 @@ class NodeConstraint:
         return "!=" in self.text
 
     def planned(self) -> str:
-        """What will happen to it."""
+        """Describe what will happen to the constraint."""
         subject = f"the constraint {self.text} of service {self.service}"
         if self.obstacle:
             return f"will NOT change {subject}, because {self.obstacle}"
@@ -48,18 +48,20 @@ class NodeConstraint:
         return f"will change {subject} to the new node ID" + (", which restarts the job" if self.is_job else "")
 
     def outcome(self, new_id: str) -> str:
-        """What has happened to it, and what the user still has to do."""
+        """Describe what has happened to the constraint, and what the user still has to do."""
         new = with_node(self.text, new_id)
         if not self.obstacle:
             return f"service {self.service}: changed {self.text} to {new}. Change it in your stack file too"
-        options = shlex.join(["--constraint-rm", self.text, "--constraint-add", new, self.service])
-        return f"service {self.service} still has {self.text}, because {self.obstacle}. To change it: docker service update {options}"
+        command = say.command(
+            "docker service update --constraint-rm {} --constraint-add {} {}", self.text, new, self.service
+        )
+        return f"service {self.service} still has {self.text}, because {self.obstacle}. To change it: " + command
 
 
 def constraints_on(
     node_ids: t.Container[str], services: t.Iterable[Json], tasks: t.Sequence[Task], finished: t.Container[str] = ()
 ) -> list[NodeConstraint]:
-    """The users' constraints on these node IDs, without temporary ones. `finished` is from finished_jobs()."""
+    """Return the users' constraints on these node IDs, without temporary ones. `finished` is from finished_jobs()."""
     found = []
     for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
         spec = without_readable(service["Spec"])
@@ -84,7 +86,7 @@ def _awaits_scheduler(service: Json, tasks: t.Iterable[Task]) -> bool:
 
 
 def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str:
-    """What else an update of the service would set off."""
+    """Say which side effect forbids an update of the service; empty if it has none."""
     spec = service["Spec"]
     if is_job(spec):
         counts = spec["Mode"].get("ReplicatedJob") or {}
@@ -98,7 +100,7 @@ def _obstacle(service: Json, tasks: t.Iterable[Task], *, is_pinned: bool) -> str
 
 
 def with_node_replaced(spec: Json, old_ids: t.Collection[str], new_id: str) -> dict[str, t.Any]:
-    """The spec of a service with the new node ID in its constraints, and in the labels that undo temporary ones."""
+    """Return the spec of a service with the new node ID in its constraints, and in the labels that undo temporary ones."""
     changed = copy.deepcopy(dict(spec))
     constraints = [
         with_node(text, new_id) if NodeReference.of(text).node_id in old_ids else text for text in constraints_of(spec)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether and how the tasks of a service can be moved to given nodes. Pure. Slots map to node IDs."""
+"""Decide whether and how the tasks of a service can be moved to given nodes. Pure. Slots map to node IDs."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def can_move_alone(occupied: t.Mapping[int, str], wanted: t.Mapping[int, str]) -
 
 
 def why_unmovable(spec: Json, occupied: t.Mapping[int, str], wanted: t.Mapping[int, str]) -> str:
-    """Why the tasks of a service cannot be moved, whatever the state of the nodes. Empty if they can."""
+    """Say why the tasks of a service cannot be moved, whatever the state of the nodes. Empty if they can."""
     if "Replicated" not in spec["Mode"]:
         return "it is not a replicated service"
     for label, reason in _BUSY.items():

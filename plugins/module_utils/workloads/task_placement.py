@@ -13,6 +13,7 @@ import collections
 import dataclasses
 import typing as t
 
+from .. import say
 from ..encoding import Json
 from ..engine.services.host_storage import HostStorage
 from ..engine.services.placement import SchedulerNode, may_run, most_per_node
@@ -68,7 +69,7 @@ class SlotHistory:
         return cls(nodes, {task.slot for task in own if not task.retired or 0 < removed < task.retired}, dict(history))
 
     def runs(self, slot: int) -> list[TaskRun]:
-        """The history of a slot, which ends on the node where it last ran."""
+        """Return the history of a slot, which ends on the node where it last ran."""
         history = list(self.history.get(slot, ()))
         last = self.nodes.get(slot, "")
         if history and history[-1].node_id == last:
@@ -76,7 +77,7 @@ class SlotHistory:
         return [TaskRun(last)] if last else []
 
     def renumbered(self, old_slots: t.Sequence[int]) -> SlotHistory:
-        """A copy in which these slots are renumbered from 1."""
+        """Return a copy in which these slots are renumbered from 1."""
         numbers = dict(enumerate(old_slots, 1))
         nodes = {new: self.nodes[old] for new, old in numbers.items() if old in self.nodes}
         return SlotHistory(nodes, numbers, {new: self.history.get(old, ()) for new, old in numbers.items()})
@@ -165,40 +166,35 @@ class _PlacementPlanner:
     def plan_job(self, past: SlotHistory) -> None:
         """Plan the placement of a job. Every update runs a job again, so it cannot have a temporary constraint."""
         mode = self._spec["Mode"]["ReplicatedJob"]
-        located = self._locate(
-            range(mode.get("TotalCompletions") or mode.get("MaxConcurrent") or 1),
-            SlotHistory(past.nodes, past.slots),
-            {},
-        )
+        slots = range(mode.get("TotalCompletions") or mode.get("MaxConcurrent") or 1)
+        located = self._locate(slots, SlotHistory(past.nodes, past.slots), {})
         if located and len(self.eligible) > 1:
             self.placement.lines = []
             for slot, node_id in located.items():
-                self._add_problem(
-                    slot,
-                    f"is on {self._names([node_id])}, and a job cannot be placed there while other nodes are active",
-                )
+                obstacle = "a job cannot be placed there while other nodes are active"
+                self._add_problem(slot, say.text("is on {}, and {}", self._names([node_id]), obstacle))
 
     def plan_global(self) -> None:
         for node_id in self.eligible:
             absent = [data for data in self._data(0, node_id) if self._has(node_id, data) is False]
             if absent:
-                self.placement.lines.append(f"task on {self._names([node_id])} with EMPTY {_listed(absent)}")
+                self.placement.lines.append(
+                    say.text("task on {} with EMPTY {}", self._names([node_id]), _listed(absent))
+                )
 
     def _without_gaps(self, past: SlotHistory, replicas: int) -> SlotHistory:
-        """The former node for each new slot. New tasks are numbered from 1 without gaps."""
+        """Renumber the former slots from 1 without gaps, as Swarm numbers new tasks, unless their data is named by slot."""
         old = _filled(past.slots, replicas)
         if self._data(1) == self._data(2):
             return past.renumbered(old)
         for slot in old:
             if slot > replicas and slot in past.nodes:
-                hostname = self._swarm.successors.hostname_of(past.nodes[slot])
-                self._add_problem(
-                    slot, f"on {hostname} would be unused, because the new tasks get the slots 1 to {replicas}"
-                )
+                reason = f"would be unused, because the new tasks get the slots 1 to {replicas}"
+                self._add_problem(slot, say.text("on {} {}", self._former_name(past.nodes[slot]), reason))
         return past
 
     def _locate(self, slots: t.Iterable[int], past: SlotHistory, kept: t.Mapping[int, str]) -> dict[int, str]:
-        """The node of each slot whose data was found, and can be used."""
+        """Return the node of each slot whose data was found, and can be used."""
         nodes = {}
         lost = []
         former = past.nodes
@@ -221,7 +217,7 @@ class _PlacementPlanner:
         for slot, node_id in sorted(nodes.items()):
             obstacle = self._obstacle(node_id, counts[node_id])
             if obstacle:
-                self._add_problem(slot, f"is on {self._names([node_id])}, which {obstacle}")
+                self._add_problem(slot, say.text("is on {}, which {}", self._names([node_id]), obstacle))
             else:
                 usable[slot] = node_id
                 counts[node_id] += 1
@@ -239,7 +235,7 @@ class _PlacementPlanner:
         return locator.of_runs({"ID": self._service_id, "Spec": self._spec}, runs)
 
     def _former_node(self, slot: int) -> str:
-        """The node with the current data of a slot that has run, if it may return there; else where it last ran."""
+        """Return the node with a slot's current data if the task may return there, else the node where it last ran."""
         found = self._located.get(slot)
         if found is None or not found.node:
             return ""
@@ -256,7 +252,9 @@ class _PlacementPlanner:
         if found and found.home in holders and not found.node and seekers == 1:
             return found.home
         if len(holders) > seekers:
-            self._add_problem(slot, f"exists on {self._names(holders)}, and nothing shows which copy is current")
+            self._add_problem(
+                slot, say.text("exists on {}, and nothing shows which copy is current", self._names(holders))
+            )
             return ""
         if holders:
             return holders[0]
@@ -264,13 +262,13 @@ class _PlacementPlanner:
         is_verifiable = all(data.kind == "volume" for data in self._data(slot))
         reason = "was not found on any node" if is_verifiable else "could not be located"
         if former_id:
-            reason += f" (it was on {self._swarm.successors.hostname_of(former_id)})"
+            reason += say.text(" (it was on {})", self._former_name(former_id))
         if unseen:
-            reason += f" (not inspected: {self._names(unseen)})"
+            reason += say.text(" (not inspected: {})", self._names(unseen))
         if self._expects_data and (former_id or unseen or (not is_verifiable and len(self.eligible) > 1)):
             self._add_problem(slot, reason)
         else:
-            self.placement.lines.append(f"task {slot} with EMPTY {_listed(self._data(slot))}, which {reason}")
+            self.placement.lines.append(f"task {slot} with EMPTY {_listed(self._data(slot))}, which " + reason)
         return ""
 
     def _obstacle(self, node_id: str, tasks: int) -> str:
@@ -293,25 +291,24 @@ class _PlacementPlanner:
                 elsewhere = [other for other in self._swarm.places if self._has(other, data)]
                 if elsewhere or self._expects_data:
                     where = self._names(elsewhere) or "no node"
-                    self.placement.problems.append(
-                        f"{data} of task {slot} is on {where}, and its other data on {hostname}"
-                    )
-        line = f"task {slot} on {hostname} with {_listed(parts)}"
+                    problem = say.text("{} of task {} is on {}, and its other data on {}", data, slot, where, hostname)
+                    self.placement.problems.append(problem)
+        line = say.text("task {} on {} with {}", slot, hostname, _listed(parts))
         successor = self._swarm.successors.of(former_id)
         found = self._located.get(slot)
         if found and found.can_return and found.home == node_id:
-            line += f"; it had left that data, and what it wrote on {self._names([found.node])} stays there"
+            line += say.text("; it had left that data, and what it wrote on {} stays there", self._names([found.node]))
         elif found and found.status is Status.LEFT and found.node == node_id:
-            line += f"; it may have left its data on {self._names([found.home])}"
+            line += say.text("; it may have left its data on {}", self._names([found.home]))
         elif former_id and (successor is None or successor.id != node_id):
-            line += f"; it last ran on {self._swarm.successors.hostname_of(former_id)}, so this copy may be older"
+            line += say.text("; it last ran on {}, so this copy may be older", self._former_name(former_id))
         self.placement.lines.append(line)
 
     def _add_problem(self, slot: int, text: str) -> None:
-        self.placement.problems.append(f"{_listed(self._data(slot))} of task {slot} {text}")
+        self.placement.problems.append(f"{_listed(self._data(slot))} of task {slot} " + text)
 
     def _data(self, slot: int, node_id: str = "") -> tuple[LocalData, ...]:
-        hostname = self._names([node_id]) if node_id else ""
+        hostname = self._swarm.places[node_id].node.hostname if node_id else ""
         return data_on({"ID": self._service_id, "Spec": self._spec}, slot, node_id, hostname, self._swarm.policy)
 
     def _has(self, node_id: str, data: LocalData) -> bool | None:
@@ -322,7 +319,7 @@ class _PlacementPlanner:
         return holds if data.kind == "volume" else holds or None  # a task may have left its directory empty
 
     def _holders(self, slot: int) -> list[str]:
-        """The nodes that have the most of the volumes of a slot."""
+        """Return the nodes that have the most of the volumes of a slot."""
         counts = {}
         for node_id in self._swarm.places:
             present = [data for data in self._data(slot, node_id) if self._has(node_id, data)]
@@ -331,4 +328,7 @@ class _PlacementPlanner:
         return [node_id for node_id, count in counts.items() if count == most > 0]
 
     def _names(self, node_ids: t.Iterable[str]) -> str:
-        return _listed(sorted(self._swarm.places[node_id].node.hostname for node_id in node_ids))
+        return say.nodes(sorted(self._swarm.places[node_id].node.hostname for node_id in node_ids))
+
+    def _former_name(self, former_id: str) -> str:
+        return say.node(self._swarm.successors.hostname_of(former_id))

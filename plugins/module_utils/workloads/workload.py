@@ -97,7 +97,7 @@ class Workloads:
         return may_have_finished(service["Spec"], self._histories[service["ID"]])
 
     def anchors_of(self, service: Json) -> t.Sequence[str]:
-        """The IDs of the nodes whose removal makes Swarm run a finished job again.
+        """Return the IDs of the nodes whose removal makes Swarm run a finished job again.
 
         A task with outdated constraints is only kept while its node meets the new ones (moby/swarmkit IsTaskDirty).
         """
@@ -109,7 +109,7 @@ class Workloads:
         return sorted({task.node_id for task in last if list(task.constraints) != constraints_of(service["Spec"])})
 
     def abandoned_on(self, service: Json) -> t.Sequence[str]:
-        """The IDs of the nodes with an ended task of a server that Swarm leaves down."""
+        """Return the IDs of the nodes with an ended task of a server that Swarm leaves down."""
         if service["ID"] in self.activities:
             return self.abandoned.get(service["ID"], ())
         ended = abandoned_tasks(service["Spec"], self._histories[service["ID"]])
@@ -135,7 +135,7 @@ class Workloads:
         return [volume for volume in own if not is_named(volume.target, disposable)]
 
     def after_release(self, node_ids: t.Container[str]) -> Workloads:
-        """The workloads once these nodes are back, with their held tasks on them again."""
+        """Return the workloads once these nodes are back, with their held tasks on them again."""
         holds = {service["ID"]: Hold.of(service["Spec"].get("Labels")) for service in self.services}
         homes = {service_id: hold.node for service_id, hold in holds.items() if hold and hold.node in node_ids}
         services = [
@@ -163,17 +163,13 @@ def read_workloads(engine: Engine, policy: Policy, *, here: str = "") -> Workloa
 
 
 def volumes_of(engine: Engine) -> list[Json]:
-    """List the engine's volumes.
-
-    The entry `lost+found` is skipped: it appears if the volumes directory is a mount point, and is not a valid volume
-    name.
-    """
+    """List the engine's volumes, without the entry `lost+found` that it shows if the volumes directory is a mount point."""
     listed = engine.call("GET", "/volumes", attempted="read the volumes").get("Volumes") or ()
     return [volume for volume in listed if volume["Name"] != "lost+found"]
 
 
 def shared_storage(engine: Engine) -> list[str]:
-    """The directories of this host on network file systems, and the volumes of its engine with their data elsewhere."""
+    """Return the directories of this host on network file systems, and the volumes of its engine with their data elsewhere."""
     paths = []
     if engine.base_url.startswith("unix:"):
         with contextlib.suppress(OSError):
@@ -188,7 +184,7 @@ def shared_storage(engine: Engine) -> list[str]:
 
 
 def without_secrets(service: Json) -> dict[str, t.Any]:
-    """A service reduced to what decides where its tasks run. Commands, labels and driver options may hold passwords."""
+    """Reduce a service to what decides where its tasks run. Commands, labels and driver options may hold passwords."""
     spec = service["Spec"]
     template = service["Spec"]["TaskTemplate"]
     labels = spec.get("Labels") or {}

@@ -141,7 +141,7 @@ def drain_without_quorum(user: User, words: str) -> None:
     assert "quorum_lost" in user.paste(attempt.after(words)).output
 
 
-@remedy(IMPACT, "=true to move the data first")
+@remedy(IMPACT, " to move the data first")
 def data_on_the_removed_node(user: User, words: str) -> None:
     usual_swarm(user)
     add_database(user, "w1")
@@ -179,7 +179,7 @@ def pinned_data_on_a_manager(user: User, words: str) -> None:
     assert any(user.world.hosts[host].get("data", {}).get("db", "").startswith("orders") for host in ("w1", "w2"))
 
 
-@remedy(IMPACT, "add -e ")
+@remedy(IMPACT, "change the constraints, or")
 def stranded_service(user: User, words: str) -> None:
     usual_swarm(user)
     add_database(user, "m1", constraints=["node.hostname==m1"])

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the readers of tar files, zip files and directories share: members, their paths and the limits."""
+"""The base classes of the readers of tar files, zip files and directories, which check member paths and limits."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ import stat
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...errors import BadArchive
 from ...host.files import chunks_of, sha256_of
 from . import limits
@@ -46,7 +47,7 @@ def is_macos_metadata(name: str) -> bool:
 
 
 def kind_of(mode: int) -> str:
-    """The kind of a member, from its `st_mode`."""
+    """Return the kind of a member, from its `st_mode`."""
     return _KINDS.get(stat.S_IFMT(mode), "a device or socket")
 
 
@@ -56,7 +57,7 @@ def is_safe_path(name: str) -> bool:
 
 
 def escaped(name: str) -> str:
-    """The name of a member in a form that is safe to print."""
+    """Shorten and escape the name of a member, so that it is safe to print."""
     return name[:200].encode("unicode_escape").decode("ascii")
 
 
@@ -69,7 +70,7 @@ def open_regular_file(path: Path) -> t.BinaryIO:
     try:
         file = open(path, "rb", buffering=0, opener=lambda name, flags: os.open(name, flags | os.O_NONBLOCK))  # noqa: SIM115
     except OSError as error:
-        raise bad_archive(path, error.strerror or str(error), "Specify a readable archive") from None
+        raise bad_archive(path, say.quoted(error.strerror or error), "Specify a readable archive") from None
     if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
         file.close()
         raise bad_archive(path, "it is not a regular file", "Specify a readable archive")
@@ -102,11 +103,11 @@ class ArchiveReader(abc.ABC):
 
     @abc.abstractmethod
     def chunks(self) -> t.Iterator[bytes]:
-        """The content of the current member, which must be a file, in pieces. Raises BadArchive."""
+        """Yield the content of the current member, which must be a file, in pieces. Raises BadArchive."""
 
     @abc.abstractmethod
     def _stored_members(self) -> t.Iterator[ArchiveMember]:
-        """The members, with their names as they are stored."""
+        """Yield the members, with their names as they are stored."""
 
     def members(self) -> t.Iterator[ArchiveMember]:
         """Walk over the archive to its end. Names are relative, without `.` parts; that of the top directory is empty.
@@ -120,7 +121,7 @@ class ArchiveReader(abc.ABC):
             yield dataclasses.replace(member, name=self._relative_name(member))
 
     def bad(self, cause: str, remedy: str = DAMAGED, **details: t.Any) -> BadArchive:
-        """The error that says what is wrong with this archive."""
+        """Build the error that says what is wrong with this archive."""
         return bad_archive(self.path, cause, remedy, **details)
 
     def bad_member(self, name: str, problem: str, remedy: str = DAMAGED) -> BadArchive:
@@ -172,4 +173,4 @@ class FileReader(ArchiveReader):
         try:
             yield
         except self._damage as error:
-            raise self.bad(f"its data is damaged or truncated ({escaped(str(error))})") from None
+            raise self.bad(say.text("its data is damaged or truncated ({})", say.quoted(escaped(str(error))))) from None

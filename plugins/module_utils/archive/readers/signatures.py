@@ -43,5 +43,5 @@ def format_of(path: Path) -> Format | None:
 
 
 def signature_offsets(data: bytes) -> list[int]:
-    """The offset at which each known signature first occurs in `data`, in ascending order."""
+    """Return the offset at which each known signature first occurs in `data`, in ascending order."""
     return sorted(data.index(start) for start in _STARTS if start in data)

@@ -18,6 +18,7 @@ import typing as t
 import zlib
 from pathlib import Path
 
+from ... import say
 from ...errors import MissingLibrary
 from ...host.files import CHUNK, chunks_of, is_zeros
 from ...listing import mebibytes_text
@@ -106,7 +107,7 @@ class TarStream(FileReader):
             raise MissingLibrary(
                 f"read the archive {self.path}",
                 "it is compressed with zstd, which is not installed",
-                "Install zstd: ansible-playbook quorate.swarm.prepare -e prepare_programs=zstd",
+                say.text("Install zstd: {}", say.playbook("prepare", {"prepare_programs": "zstd"})),
             )
         # run_command() waits for the end.
         self._program = subprocess.Popen(  # pylint: disable=ansible-bad-function

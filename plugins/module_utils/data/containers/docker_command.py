@@ -31,7 +31,7 @@ from .scripts import ENDING_TIME, Script
 
 #: The mount targets that a script stands for, one on each line.
 _TARGETS = "QUORATE_SWARM_TARGETS"
-#: There is one at a time on a host (lock.exclusive()).
+#: There is one at a time on a host (lock.hold_data_lock()).
 _ONE_OFF = "quorate-swarm-one-off"
 #: The exit status of docker run if the engine could not create the container.
 _NOT_STARTED = 125
@@ -76,7 +76,7 @@ class DockerCommand:
         self.blocked_writes: list[BlockedWrites] = []
 
     def unpause_command(self, container_id: str, freezer: Freezer | None) -> str:
-        """A shell command for the dead man's switch.
+        """Build the shell command with which the dead man's switch unpauses a container.
 
         A thaw frees an engine that is deadlocked. It then still takes the container for paused, and unpauses only one
         that is frozen.
@@ -118,13 +118,11 @@ class DockerCommand:
 
             yield script.dumped(_chunks(program.output), confirm)
         if script.status:
-            raise CopyFailed(
-                attempted, with_messages(f"it exited with status {script.status}", program.messages), remedy
-            )
+            cause = with_messages(f"it exited with status {script.status}", program.messages)
+            raise CopyFailed(attempted, cause, remedy)
         if script.loss:
-            raise CopyFailed(
-                attempted, with_messages(script.loss, program.messages), "Check the service, and run again"
-            )
+            cause = with_messages(script.loss, program.messages)
+            raise CopyFailed(attempted, cause, "Check the service, and run again")
         self.blocked_writes = [
             BlockedWrites(int(seconds), text) for seconds, text in _BLOCKED.findall(program.messages)
         ]
@@ -197,7 +195,7 @@ class DockerCommand:
         ) as output:
             yield filter(None, map(archive.feed, _chunks(output)))
         if archive.problem:
-            raise CopyFailed(attempted, archive.problem, remedy)
+            raise CopyFailed(attempted, archive.problem, remedy, lacks_files=not archive.damage)
 
     def load(
         self, send: t.Callable[[Write], Delivered], *, attempted: str, on_id: t.Callable[[str], None] | None = None
@@ -243,7 +241,7 @@ class DockerCommand:
         self._call("rm", "--", container_id, attempted=f"remove container {container_id}")
 
     def image_id(self, name: str) -> str:
-        """The ID of a local image; empty if no image has that name."""
+        """Return the ID of a local image; empty if no image has that name."""
         try:
             return self._call("image", "inspect", "--format={{.Id}}", "--", name, attempted=f"inspect {name}").strip()
         except CopyFailed:
@@ -259,7 +257,7 @@ class DockerCommand:
 
 
 def _connection(params: t.Mapping[str, t.Any]) -> list[str]:
-    """The options with which the docker command connects as Engine.from_params() does."""
+    """Return the options with which the docker command connects as Engine.from_params() does."""
     address = params["docker_host"]
     options = ["--host", re.sub(r"^https?://", "tcp://", address)]
     if not (params.get("tls") or params.get("validate_certs")):
@@ -273,7 +271,7 @@ def _connection(params: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def _variables(script: Script, environment: t.Mapping[str, t.Any], targets: t.Iterable[str]) -> list[str]:
-    """The options that set a container's environment variables.
+    """Return the options that set a container's environment variables.
 
     Only the script's variables are passed through the environment of the docker command, because others could change
     its behaviour.
@@ -284,7 +282,7 @@ def _variables(script: Script, environment: t.Mapping[str, t.Any], targets: t.It
 
 
 def _chunks(pipe: t.IO[bytes]) -> t.Iterator[bytes]:
-    """The bytes of a pipe as soon as they arrive."""
+    """Yield the bytes of a pipe as soon as they arrive."""
     return iter(lambda: os.read(pipe.fileno(), _CHUNK), b"")
 
 

@@ -13,6 +13,7 @@ import shlex
 from dataclasses import dataclass
 from pathlib import Path
 
+from ... import say
 from ...errors import CopyFailed
 from ...wait import watch
 
@@ -92,7 +93,9 @@ class Freezer:
             with contextlib.suppress(FileNotFoundError):  # the container has ended
                 (self._directory / self._interface.control).write_text(word)
         except OSError as error:
-            raise CopyFailed(f"write to {self._directory}", str(error.strerror), "Run the task with become") from error
+            raise CopyFailed(
+                f"write to {self._directory}", say.quoted(error.strerror), "Run the task with become"
+            ) from error
 
     def _is_frozen(self) -> bool:
         try:

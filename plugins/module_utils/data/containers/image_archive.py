@@ -14,6 +14,7 @@ import re
 import tarfile
 import typing as t
 
+from ...errors import SwarmError
 from ...parsing.json_documents import parse_json
 
 #: A pull skips a layer that is already unpacked from another blob (moby#49784). Such an image runs, but cannot be exported.
@@ -30,9 +31,10 @@ _LARGEST_DOCUMENT = 16 << 20
 _NAMES = ("io.containerd.image.name", "org.opencontainers.image.ref.name")
 
 
-def lacks_layers(cause: str) -> bool:
+def lacks_layers(error: SwarmError) -> bool:
     """Whether a save has failed because the engine lacks a layer's blob. By version, it says so or omits the blob."""
-    return bool(re.search(r"archive lacks |content digest \S+ not found|no suitable export target", cause))
+    is_reported = re.search(r"content digest \S+ not found|no suitable export target", error.cause)
+    return bool(is_reported or error.details.get("lacks_files"))
 
 
 class ImageArchive:
@@ -56,15 +58,20 @@ class ImageArchive:
     @property
     def problem(self) -> str:
         """Why the stream so far is not a whole image; empty if it is."""
-        if self._is_damaged or (self._end_blocks and self._held.strip(b"\0")):
-            return "the image's archive is damaged"
-        if self._end_blocks < 2:
-            return "the image's archive breaks off"
+        if self.damage:
+            return f"the image's archive {self.damage}"
         missing = sorted(self._needed - self._members)
         # If one layer is missing, containerd omits the configuration and all other layers too.
         if missing[1:]:
             return f"the image's archive lacks {len(missing)} files, so the engine lacks at least one of them"
         return f"the image's archive lacks {missing[0]}" if missing else ""
+
+    @property
+    def damage(self) -> str:
+        """Why the stream so far is not a whole tar file; empty if it is."""
+        if self._is_damaged or (self._end_blocks and self._held.strip(b"\0")):
+            return "is damaged"
+        return "breaks off" if self._end_blocks < 2 else ""
 
     def feed(self, chunk: bytes) -> bytes:
         """Take the next bytes, and return those that can be passed on. The length of the archive does not change."""
@@ -131,7 +138,7 @@ class ImageArchive:
         return json.dumps(document, separators=(",", ":"), ensure_ascii=False).encode().ljust(len(content))
 
     def _read_manifest(self, images: t.Any) -> bool:
-        """The classic store names an image by the digest of its configuration."""
+        """Note the needed files and the ID in the classic store (the digest of the configuration). Return whether tags were removed."""
         names: list[str] = []
         for image in images:
             self._needed.update(map(posixpath.normpath, [image["Config"], *(image["Layers"] or ())]))
@@ -140,7 +147,7 @@ class ImageArchive:
         return bool(names)
 
     def _read_index(self, index: t.Any) -> bool:
-        """The containerd store names an image by the digest of its manifest."""
+        """Note the ID in the containerd store (the digest of the manifest). Return whether names were removed."""
         names = []
         for manifest in index["manifests"] or ():
             self._found(manifest["digest"])

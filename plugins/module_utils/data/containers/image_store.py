@@ -12,6 +12,7 @@ import socket
 import struct
 from pathlib import Path
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...errors import SwarmError, Unsettled
@@ -37,7 +38,7 @@ def _address(info: Json) -> str:
 
 
 def source_repositories(info: Json) -> dict[str, list[str]]:
-    """The repositories that have had each image of the containerd store, by ID. Empty if that cannot be read.
+    """Return the repositories that have had each image of the containerd store, by ID. Empty if that cannot be read.
 
     This store gives a digest even to an image that was built here. The Engine API has the origin only since 29.2.
     """
@@ -58,7 +59,7 @@ def source_repositories(info: Json) -> dict[str, list[str]]:
 
 
 def image_store(engine: Engine, data_root: Path) -> Path:
-    """An existing directory on the file system that loaded images fill.
+    """Return an existing directory on the file system that loaded images fill.
 
     That is the engine's data root for the classic store, and the root of containerd for the containerd store.
     """
@@ -73,7 +74,7 @@ def image_store(engine: Engine, data_root: Path) -> Path:
 
 
 def unused_store(data_root: Path, *, uses_containerd: bool) -> str | None:
-    """`classic` or `containerd` if that image store has images in its usual place, and the engine uses the other one."""
+    """Return `classic` or `containerd` if that image store has images in its usual place, and the engine uses the other."""
     with contextlib.suppress(OSError):
         if uses_containerd:
             return "classic" if any(data_root.glob("image/*/imagedb/content/sha256/*")) else None
@@ -84,7 +85,7 @@ def unused_store(data_root: Path, *, uses_containerd: bool) -> str | None:
 
 
 def _open_files(address: str) -> list[str]:
-    """The files of the process that listens on a socket. Its root may come from a flag or from any imported file."""
+    """List the open files of the process that listens on a socket. They show containerd's root, however it is configured."""
     credentials = struct.Struct("3i")  # unix(7)
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(5)
@@ -98,7 +99,7 @@ def _open_files(address: str) -> list[str]:
 
 
 def pull_problem(engine: Engine, name: str, architecture: str = "") -> str:
-    """Why this host could not pull an image that it lacks, as a clause; empty if it could. Changes nothing.
+    """Say why this host could not pull an image that it lacks, as a clause; empty if it could. Changes nothing.
 
     With `architecture`, the registry must offer that one. An engine pulls a single-platform image of any architecture.
     """
@@ -109,7 +110,7 @@ def pull_problem(engine: Engine, name: str, architecture: str = "") -> str:
     except Unsettled:
         return f"this host lacks image {name}, and its registry did not answer in time"
     except SwarmError as error:
-        return f"this host lacks image {name}, and cannot pull it ({error.cause})"
+        return say.text("this host lacks image {}, and cannot pull it ({})", name, error.cause)
     if architecture and all(platform.get("architecture") != architecture for platform in platforms):
         return f"the registry does not have {name} for {architecture}"
     return ""

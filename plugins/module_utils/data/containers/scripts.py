@@ -182,7 +182,7 @@ class Script:
                 yield ready
 
     def input_problem(self, messages: str, *, size: int, padding: int) -> str:
-        """Why a restore script cannot have read `size` bytes; empty if it has. It may skip `padding` bytes at the end."""
+        """Say why a restore script cannot have read `size` bytes; empty if it has. It may skip `padding` bytes at the end."""
         report = re.search(rf"<input of {self._run}>(.*)", messages)
         if not report:
             return "its container did not report that it has finished"
@@ -211,7 +211,7 @@ def _loss(counted: int | None, received: int, surplus: int) -> str:
 
 
 def _without_pipelines(script: str) -> str:
-    """The script, changed so that each pipeline in it is a syntax error. The shell's own parser then finds them.
+    """Turn each pipeline of a script into a syntax error, so that the shell's own parser finds them.
 
     `|fi|` is as valid as `|` in quotes, comments, here-documents, expansions and the patterns of `case`.
     """

@@ -53,7 +53,7 @@ def identities_in(path: Path) -> list[str]:
 
 
 def birth_time(path: Path) -> int:
-    """When a file or a directory was created, in nanoseconds since 1970; 0 if that is unknown."""
+    """Return when a file or a directory was created, in nanoseconds since 1970; 0 if that is unknown."""
     statx = getattr(ctypes.CDLL(None), "statx", None)  # since glibc 2.28
     answer = ctypes.create_string_buffer(_STATX.size)
     if statx is None or statx(_AT_FDCWD, os.fsencode(path), 0, _STATX_BTIME, answer):

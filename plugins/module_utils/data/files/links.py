@@ -17,12 +17,12 @@ _MOST_NAMED = 3
 
 
 def links_not_utf8(top: Path) -> list[str]:
-    """Relative paths of the links that restic before 0.16 would corrupt."""
+    """List the relative paths of the links that restic before 0.16 would corrupt."""
     return [name for name, target in _links(top) if target.decode(errors="ignore").encode() != target]
 
 
 def links_with_replacement(top: Path) -> list[str]:
-    """Relative paths of the links that restic before 0.16 has probably corrupted."""
+    """List the relative paths of the links that restic before 0.16 has probably corrupted."""
     return [name for name, target in _links(top) if "\ufffd".encode() in target]
 
 

@@ -16,6 +16,7 @@ import socket
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...encoding import Json
 from ...engine.services.storage import bound_path, is_network_file_system, remote_of_path
 from ...errors import CopyFailed
@@ -42,7 +43,7 @@ def is_on_network(path: Path) -> bool:
 
 
 def remotes(volumes: t.Iterable[Json]) -> dict[str, str]:
-    """The remote of each network file system by its mount point, and of each volume on one by its name."""
+    """Return the remote of each network file system by its mount point, and of each volume on one by its name."""
     found = {}
     for point, (file_system, origin, directory) in mount_table.mount_origins().items():
         if is_network_file_system(file_system) and point != point.parent:
@@ -93,12 +94,14 @@ def mount_volume(volume: Json) -> Path:
         private_mounts.mount(options.get("device") or "", point, options["type"], _mount_options(options))
     except OSError as error:
         remedy = "Check its server, and that a container on this node can use the volume"
-        raise CopyFailed(f"mount the network volume {volume['Name']}", error.strerror or str(error), remedy) from None
+        raise CopyFailed(
+            f"mount the network volume {point.name}", say.quoted(error.strerror or error), remedy
+        ) from None
     return point
 
 
 def _mount_options(options: Json) -> list[str]:
-    """The mount options with the server's name resolved, which the kernel cannot do.
+    """Return the mount options with the server's name resolved, which the kernel cannot do.
 
     Like the engine, this prefers IPv4 (moby volume/local, getMountOptions).
     """
@@ -109,9 +112,8 @@ def _mount_options(options: Json) -> list[str]:
         server = device.split("/")[2]
     if not server:
         return given
-    address = min(
-        socket.getaddrinfo(server.strip("[]"), None), key=lambda address_info: address_info[0] != socket.AF_INET
-    )[4][0]
+    answers = socket.getaddrinfo(server.strip("[]"), None)
+    address = min(answers, key=lambda answer: answer[0] != socket.AF_INET)[4][0]
     return [f"addr={address}", *(option for option in given if not option.startswith("addr="))]
 
 

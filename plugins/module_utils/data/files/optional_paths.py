@@ -9,6 +9,7 @@ import itertools
 import re
 import stat
 
+from ... import say
 from ...host import mounts as mount_table
 from ...listing import size_text
 from .network import is_on_network
@@ -42,7 +43,7 @@ def is_of_system(source: str) -> bool:
 
 
 def why_unfit(source: str) -> str:
-    """Why a path is backed up only by name, as a clause; empty if it needs none. Network storage may hang, and is not read."""
+    """Say why a path is backed up only if the user names it; empty otherwise. Network storage may hang, and is not read."""
     path = real_path(source)
     if is_of_system(source):
         return OF_SYSTEM
@@ -59,7 +60,7 @@ def why_unfit(source: str) -> str:
     except FileNotFoundError:
         return MISSING
     except OSError as error:
-        return f"it cannot be read ({error.strerror})"
+        return say.text("it cannot be read ({})", say.quoted(error.strerror))
     if sum(sizes) > MOST_BYTES:
         return f"it is larger than {size_text(MOST_BYTES)}"
     return f"it has more than {MOST_ENTRIES} files and directories" if len(sizes) > MOST_ENTRIES else ""

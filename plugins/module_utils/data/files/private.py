@@ -57,7 +57,7 @@ class PrivatePlaces:
         self._places = [_PrivatePlace(path, content, self._mounts.extents(path)) for path, content in contents.items()]
 
     def reason(self, path: Path | str) -> str:
-        """Why a file or a tree must not be stored, as a clause; empty if it may be."""
+        """Say why a file or a tree must not be stored, as a clause; empty if it may be."""
         tree = _real(path)
         extents = self._mounts.extents(tree)
         for place in self._places:
@@ -90,7 +90,7 @@ class PrivatePlaces:
 
 
 def stray_secret(tree: Path, *, timeout: float, excluded: t.Container[str] = ()) -> str:
-    """Like PrivatePlaces.reason(), but recognizes private files by name, to find copies outside the configured paths."""
+    """Search a tree for keys, archives and passwords by file name. Return why it must not be stored; empty if it may be."""
     for file in _candidates(tree, timeout):
         password = file.parent.parent / "password"
         secret = password if file.name == "config" else file
@@ -132,7 +132,7 @@ def _candidates(tree: Path, timeout: float) -> t.Iterator[Path]:
 
 
 def _states(state: Path) -> list[Path]:
-    """The state directory, and what is kept beside it, such as `swarm.quarantine-TIME`."""
+    """Return the state directory, and what is kept beside it, such as `swarm.quarantine-TIME`."""
     patterns = (f"{glob.escape(state.name)}.*", *_OWN_ENTRIES)
     return [state, *(path for pattern in patterns for path in sorted(state.parent.glob(pattern)))]
 
@@ -142,7 +142,7 @@ def _real(path: Path | str) -> Path:
 
 
 def _files(tree: Path) -> t.Iterator[tuple[str, os.stat_result]]:
-    """The regular files of a tree, or the file that it is. Symbolic links are not followed, as in a backup."""
+    """Yield the regular files of a tree, or the file itself. As in a backup, symbolic links are not followed."""
     below = (os.path.join(directory, name) for directory, dummy, names in os.walk(tree) for name in names)
     for file in below if os.path.isdir(tree) else [str(tree)]:
         with contextlib.suppress(OSError):  # it has vanished

@@ -13,6 +13,7 @@ import tempfile
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...errors import CopyFailed
 from ...host.children import ending_with_parent
 from ...host.time_limit import Watchdog
@@ -110,7 +111,8 @@ def start_program(
                 preexec_fn=ending_with_parent(signal.SIGKILL),  # noqa: PLW1509 -- one C call, which takes no lock
             )
         except OSError as error:
-            raise CopyFailed(attempted, f"{argv[0]}: {error.strerror}", f"Install {argv[0]} on this host") from error
+            cause = say.text("{}: {}", argv[0], say.quoted(error.strerror))
+            raise CopyFailed(attempted, cause, f"Install {argv[0]} on this host") from error
         program = RunningProgram(process, messages, grace)
         problem = ""
         watchdog = Watchdog(process.pid, program.expire, timeout, stall)
@@ -170,6 +172,6 @@ def run_program(
 
 
 def with_messages(problem: str, messages: str) -> str:
-    """A cause that quotes the end of a program's messages."""
+    """Append the end of a program's messages to a cause, as a quotation."""
     quoted = " ".join(messages[-_QUOTED:].split())
-    return f"{problem}: {quoted}" if quoted else problem
+    return say.text("{}: {}", problem, say.quoted(quoted)) if quoted else problem

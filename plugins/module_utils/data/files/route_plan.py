@@ -10,6 +10,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...encoding import Json
 from ...errors import Refused
 from ...host.disk import sync_directory
@@ -21,7 +22,9 @@ def parse_route(given: Json) -> list[Waypoint]:
     try:
         return [Waypoint(**waypoint) for waypoint in given.get("route") or ()]
     except TypeError as error:
-        raise Refused(f"read the route of {given['source']}", str(error), "Pass it as the backup has it") from None
+        raise Refused(
+            f"read the route of {given['source']}", say.quoted(error), "Pass it as the backup has it"
+        ) from None
 
 
 class RoutePlan:

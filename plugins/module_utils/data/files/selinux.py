@@ -32,7 +32,7 @@ def labels_files(directory: Path) -> bool:
 
 
 def label_of(path: Path) -> str:
-    """The SELinux label of a path; empty if it has none."""
+    """Return the SELinux label of a path; empty if it has none."""
     try:
         return os.fsdecode(os.getxattr(path, LABEL)).rstrip("\0")
     except OSError:
@@ -40,10 +40,7 @@ def label_of(path: Path) -> str:
 
 
 def apply_label(directory: Path, label: str) -> None:
-    """Set the SELinux label of a directory, which new files in it inherit.
-
-    A host that does not support the label keeps its default.
-    """
+    """Set the SELinux label of a directory, which new files inherit. A host that does not support it keeps its default."""
     if not label or not labels_files(directory):
         return
     try:

@@ -32,7 +32,7 @@ _SET_ASIDE = re.compile(r"\.(before-restore|before-move|failed-move)-\d{8}T\d{6}
 
 
 def entries_of(directory: Path) -> list[str]:
-    """The names in a directory that belong to the application."""
+    """Return the names in a directory that belong to the application."""
     return [name for name in os.listdir(directory) if _is_data(name)]
 
 
@@ -69,7 +69,7 @@ def _is_data(name: str) -> bool:
 
 
 def aside_suffix(reason: str = "before-restore") -> str:
-    """The name suffix for data that is set aside at the current time."""
+    """Return the name suffix for data that is set aside at the current time."""
     return f"{reason}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
 
 
@@ -113,7 +113,7 @@ def can_rename(source: Path, other: Path) -> bool:
 
 
 def allocated_bytes(path: Path) -> int:
-    """The disk space of a tree. Files may vanish meanwhile; if directories may move, use partial_trees.measure()."""
+    """Return the disk space of a tree. Files may vanish meanwhile; if directories may move, use partial_trees.measure()."""
     attempted = f"measure {path}"
     printed = b""
     try:
@@ -127,7 +127,7 @@ def allocated_bytes(path: Path) -> int:
 
 
 def entry_sizes(directory: Path) -> t.Iterator[int]:
-    """The bytes of each entry of a tree, lazily; 0 for all but regular files. Raises OSError."""
+    """Yield the bytes of each entry of a tree; 0 for all but regular files. Raises OSError."""
     pending = [str(directory)]
     while pending:
         with contextlib.suppress(FileNotFoundError, NotADirectoryError), os.scandir(pending.pop()) as entries:
@@ -159,7 +159,7 @@ def can_clone(source: Path, directory: Path) -> bool:
 
 
 def is_likely_to_clone(source: Path, directory: Path) -> bool:
-    """Like can_clone(), without writing. An XFS from before 2019 may lack reflinks."""
+    """Whether a copy would probably share its blocks, judged without writing. An XFS from before 2019 may lack reflinks."""
     kind = mount_table.mount_points().get(Path(mount_point_of(source)))
     return kind in ("xfs", "btrfs") and source.stat().st_dev == directory.stat().st_dev
 
@@ -173,7 +173,7 @@ def copy_tree(source: Path, target: Path, *, attempted: str, timeout: float) -> 
 
 
 def copy_entries(source: Path, paths: t.Iterable[str], target: Path, *, attempted: str, timeout: float) -> None:
-    """Like copy_tree(), for some relative paths of a tree. Their parent directories must exist in the target."""
+    """Copy some relative paths of a tree, as copy_tree() does. Their parent directories must exist in the target."""
     require_reserve(target, attempted=attempted)  # each of many batches may end before the first look
     _copy(["--parents", f"--target-directory={target}", "--", *paths], target, attempted, timeout, source)
 
@@ -196,6 +196,6 @@ def remove_tree(path: Path) -> None:
 
 
 def mount_point_of(path: Path) -> str:
-    """The mount point at or above a real path, which need not exist."""
+    """Return the mount point at or above a real path, which need not exist."""
     points = mount_table.mount_points()
     return str(next((directory for directory in (path, *path.parents) if directory in points), ""))

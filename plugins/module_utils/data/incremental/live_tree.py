@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Store a tree while it is in use, and know which files the snapshot has correctly (docs/development/mechanisms.md)."""
+"""Back up a tree while it is in use, and track which files of the snapshot may be stale (docs/development/mechanisms.md)."""
 
 from __future__ import annotations
 
@@ -171,7 +171,7 @@ class LiveTree:
         self._parent = parent
 
     def _is_recent(self, status: os.stat_result) -> bool:
-        """A ctime in the future is from before the clock was set back. The next write would change it too."""
+        """Whether an entry has changed since the barrier. A ctime in the future predates a clock change, and any write resets it."""
         return self._barrier <= status.st_ctime_ns <= time.time_ns()
 
     def _begin(self) -> None:

@@ -39,17 +39,14 @@ class Parent:
 
 
 class Parents:
-    """The record of one tree's parent snapshots.
-
-    A damaged or unwritable record is not an error: it only causes a full read.
-    """
+    """The record of one tree's parent snapshots. A damaged or unwritable record only causes a full read."""
 
     def __init__(self, data_root: Path, tree: Path) -> None:
         self._tree = tree
         self._file = data_root / _DIRECTORY / f"{hashlib.sha256(os.fsencode(tree)).hexdigest()[:24]}.json"
 
     def usable(self, snapshots: t.Collection[str], reread_days: float) -> Parent | None:
-        """The newest parent that is among the snapshots of a repository, unless everything has to be read again."""
+        """Return the newest parent that is among the snapshots of a repository, unless everything has to be read again."""
         for parent in self._read():
             is_recent = 0 <= time.time() - parent.read_at < reread_days * 86400
             if (

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide whether the timestamps of a tree prove anything. docs/development/mechanisms.md has the reasoning."""
+"""Decide whether a tree's timestamps can show that its files are unchanged (docs/development/mechanisms.md)."""
 
 from __future__ import annotations
 
@@ -40,14 +40,14 @@ class ClockIdentity(t.NamedTuple):
 
 
 def _file_systems(root: Path) -> dict[Path, str]:
-    """The type of the file system of a tree, and of each that is mounted inside it."""
+    """Return the type of the file system of a tree, and of each that is mounted inside it."""
     points = mount_table.mount_points()
     inner = {point: kind for point, kind in points.items() if root in point.parents and point.exists()}
     return {root: points.get(Path(trees.mount_point_of(root)), "an unknown file system"), **inner}
 
 
 def why_untrusted(root: Path) -> str:
-    """Why the timestamps of a tree prove nothing, as a clause; empty if they can be trusted."""
+    """Say why the timestamps of a tree prove nothing, as a clause; empty if they can be trusted."""
     for path, kind in _file_systems(root).items():
         if kind not in _TRUSTED:
             return f"timestamps on {kind} do not prove that a file is unchanged"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files without which Ansible could not go on. Restores and moves leave them as they are."""
+"""Find the files that Ansible needs to log in to this host. Restores and moves leave them as they are."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def controls_logins(path: Path) -> bool:
 
 
 def login_homes() -> set[Path]:
-    """The home directories of the user who has logged in, and of the one who runs the module."""
+    """Return the home directories of the user who has logged in, and of the one who runs the module."""
     user_ids = {str(os.getuid()), os.environ.get("SUDO_UID", "")}
     with contextlib.suppress(OSError):  # for su and doas
         user_ids.add(Path("/proc/self/loginuid").read_text(encoding="ascii"))
@@ -38,7 +38,7 @@ def login_homes() -> set[Path]:
 
 
 def find_login_files() -> set[Path]:
-    """The real paths of those files, and the links that lead to them."""
+    """Return the real paths of those files, and the links that lead to them."""
     found = set()
     for home in login_homes():
         for path in (home / name for name in _NAMES):

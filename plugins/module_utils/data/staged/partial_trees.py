@@ -16,6 +16,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...errors import CopyFailed
 from ...host.disk import require_reserve
 from ...parsing.excludes import Excludes
@@ -62,14 +63,14 @@ def measure(root: Path, excludes: Excludes) -> TreeSize:
 
 
 def copy(source: Path, target: Path, excludes: Excludes, *, attempted: str, timeout: float) -> None:
-    """Like trees.copy_tree(). Raises CopyFailed or Refused."""
+    """Copy a tree with all metadata, without its excluded paths. Raises CopyFailed or Refused."""
     if not excludes or not source.is_dir():
         trees.copy_tree(source, target, attempted=attempted, timeout=timeout)
         return
     try:
         _PartialCopy(source, target, excludes, attempted, timeout).run()
     except OSError as error:
-        raise CopyFailed(attempted, str(error), trees.DISK_REMEDY) from error
+        raise CopyFailed(attempted, say.quoted(error), trees.DISK_REMEDY) from error
 
 
 def remove_acls(directory: Path | bytes) -> None:
@@ -151,7 +152,7 @@ class _PartialCopy:
 
 
 def _walk(root: Path, excludes: Excludes) -> t.Iterator[tuple[str, os.stat_result | None]]:
-    """Each relative path with its status, which is None for an excluded one. Links are not followed."""
+    """Yield each relative path with its status, which is None for an excluded one. Links are not followed."""
     pending = [""]
     while pending:
         prefix = pending.pop()

@@ -67,7 +67,7 @@ def walk(root: Path, excludes: Excludes, *, is_live: bool = False) -> t.Iterator
 
 
 def sample_last_change(root: Path, excludes: Excludes) -> int:
-    """The newest ctime among the first entries of a live tree, in seconds since 1970. Raises OSError."""
+    """Return the newest ctime among the first entries of a live tree, in seconds since 1970. Raises OSError."""
     sample = itertools.islice(walk(root, excludes, is_live=True), _SAMPLE)
     return int(max(status.st_ctime for dummy, status in sample))
 
@@ -78,7 +78,7 @@ def has_changed_since(root: Path, seconds: int) -> bool:
 
 
 def stamp(status: os.stat_result) -> tuple[int, int, int, int]:
-    """The metadata that changes when an entry is modified or replaced. No program can set the ctime back."""
+    """Return the metadata that changes when an entry is modified or replaced. No program can set the ctime back."""
     return status.st_dev, status.st_ino, status.st_ctime_ns, status.st_size
 
 

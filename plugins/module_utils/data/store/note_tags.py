@@ -22,12 +22,12 @@ UNDO_TAG = "quorate-swarm-undo-1"
 
 
 def key_of(data: object, node_id: str = "") -> str:
-    """Identifies some data of this host in a tag. Without a node ID, the host name counts."""
+    """Return the digest that identifies some data of this host in a tag. Without a node ID, it uses the host name."""
     return hashlib.sha256(os.fsencode(f"{node_id or os.uname().nodename} {data}")).hexdigest()[:16]
 
 
 def place_key(data: t.Iterable[t.Mapping[str, str]], node_id: str) -> str:
-    """Identifies the destination of a snapshot and its node in the tag `place=` of an undo."""
+    """Return the digest of a snapshot's destination and node, for the tag `place=` of an undo."""
     return key_of(", ".join(f"{part.get('kind', 'volume')} {part['source']}" for part in data), node_id)
 
 

@@ -101,7 +101,7 @@ class DataSnapshot:
 
 
 def total_seconds(params: t.Mapping[str, t.Any]) -> float:
-    """The time limit for a transfer that keeps making progress, according to REPOSITORY_OPTIONS."""
+    """Return the time limit for a transfer that keeps making progress, according to REPOSITORY_OPTIONS."""
     return math.inf if params.get("stall_timeout") else float(params["transfer_timeout"])
 
 
@@ -109,7 +109,7 @@ class DataRepository:
     """Stores and reads snapshots. Reading takes no lock, so it works with read-only credentials."""
 
     def __init__(self, params: t.Mapping[str, t.Any], own_cache: str = "") -> None:
-        """With `own_cache`, restic uses the subdirectory of this name instead of its usual cache."""
+        """Configure restic from REPOSITORY_OPTIONS. With `own_cache`, it caches in the subdirectory of that name."""
         inherited = {name: value for name, value in os.environ.items() if name not in OWN_VARIABLES}
         environment = environment_of({**params, "repository_file": None, "password_file": None}, inherited)
         # Without a limit restic prints 60 lines of progress a second.
@@ -137,7 +137,7 @@ class DataRepository:
         self._is_cancelled.set()
 
     def for_transfer(self, subject: object, total: int = 0, seconds: float = math.inf) -> DataRepository:
-        """The same repository, with the name and size for the progress display and a time limit."""
+        """Return a copy with a time limit, and with the name and size for the progress display."""
         other = copy.copy(self)
         other._subject = str(subject)
         other._total = total
@@ -145,13 +145,13 @@ class DataRepository:
         return other
 
     def tagged(self, *tags: str) -> DataRepository:
-        """The same repository, with further tags for new snapshots."""
+        """Return a copy that gives new snapshots these further tags."""
         other = copy.copy(self)
         other._tags = [*self._tags, *tags]
         return other
 
     def keeping_reserve(self, staging: Path) -> DataRepository:
-        """The same repository, whose transfers end with Refused if the disk of a staged copy is about to fill.
+        """Return a copy whose transfers end with Refused if the disk of a staged copy is about to fill.
 
         A reflink copy grows during its upload, by every block that the application overwrites.
         """
@@ -179,12 +179,12 @@ class DataRepository:
         return self._version
 
     def require_open(self) -> None:
-        """Raises SwarmError if restic is too old, the repository cannot be reached, or the password is wrong."""
+        """Open the repository. Raises SwarmError if restic is too old, it cannot be reached, or the password is wrong."""
         self.require_program()
         self._restic.prepare(initialize=False, check_mode=True)
 
     def exists(self) -> bool:
-        """Like require_open(), but returns False if the storage answers that it has no repository."""
+        """Whether the storage has a repository. For any other failure, it raises as require_open() does."""
         try:
             self.require_open()
         except NoRepository:
@@ -192,13 +192,13 @@ class DataRepository:
         return True
 
     def snapshot_ids(self) -> set[str]:
-        """The IDs of all snapshots. Raises as require_open() does."""
+        """Return the IDs of all snapshots. Raises as require_open() does."""
         self.require_program()
         listed = self._restic.with_timeout(OPEN_TIMEOUT).read(["list", "snapshots", "--no-lock"])
         return {*listed.decode().split(), *self._lent_ids}
 
     def snapshots_with(self, *tags: str) -> Listing:
-        """The snapshots that have all these tags, oldest first. Lent ones come before the others."""
+        """Return the snapshots that have all these tags, oldest first. Lent ones come before the others."""
         options = ["--no-lock", "--tag", ",".join(tags)]
         own = self._restic.listing(*options)
         originals = {alias: original for original, alias in self._lent_ids.items()}
@@ -215,7 +215,7 @@ class DataRepository:
         return restic, snapshot
 
     def missing_snapshots(self, ids: t.Iterable[str]) -> set[str]:
-        """Those of these full IDs that the repository lacks. Raises as require_open() does."""
+        """Return those of these full IDs that the repository lacks. Raises as require_open() does."""
         listed = self.snapshot_ids()  # restic snapshots would skip those that it cannot read
         return set(ids) - listed
 
@@ -289,7 +289,7 @@ class DataRepository:
         return output.snapshot()
 
     def changed_paths(self, before: str, after: str) -> set[str]:
-        """The absolute paths in a snapshot that an earlier one lacks, or has with another type or other content IDs."""
+        """Return the absolute paths in a snapshot that an earlier one lacks, or has with another type or other content IDs."""
         changed = set()
         is_whole = False
 
@@ -352,7 +352,7 @@ class DataRepository:
         restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{entry}"], output=output)
 
     def _downloading(self) -> ResticProgram:
-        """The restic program with a progress display for a download.
+        """Return the restic program with a progress display for a download.
 
         Old versions of restic report no progress of a download. Compressed data shows in the bytes written, and files
         that are already there in the bytes read.
@@ -372,7 +372,7 @@ class DataRepository:
 
 
 def _loan_variables(address: str, password: str, cache: Path) -> dict[str, str]:
-    """The variables with which restic reads a loan. Its cache is of no use afterwards, because each loan has its own key."""
+    """Return the variables with which restic reads a loan. Its cache is of no use afterwards, because each loan has its own key."""
     directory = cache / "quorate-swarm-loan"
     atexit.register(shutil.rmtree, directory, ignore_errors=True)
     return {"RESTIC_REPOSITORY": address, "RESTIC_PASSWORD": password, "RESTIC_CACHE_DIR": str(directory)}

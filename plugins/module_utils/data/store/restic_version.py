@@ -16,16 +16,16 @@ _TIMEOUT = 60
 
 
 def version_of(restic: ResticProgram, *, where: str) -> tuple[int, ...]:
-    """The version of restic. Raises MissingLibrary if it is too old, and CopyFailed if it does not run."""
+    """Return the version of restic. Raises MissingLibrary if it is too old, and CopyFailed if it does not run."""
     printed = restic.with_timeout(_TIMEOUT).read(["version"]).decode(errors="replace")
     problem = restic_problem(printed)
     if problem:
-        raise MissingLibrary(f"use restic on {where}", f"it {problem}", RESTIC_REMEDY, requirements=["restic"])
+        raise MissingLibrary(f"use restic on {where}", "it " + problem, RESTIC_REMEDY, requirements=["restic"])
     return restic_version(printed)
 
 
 def require_restic(*, where: str) -> None:
-    """Raises SwarmError unless the restic on the PATH of this process can be used."""
+    """Check that the restic on the PATH of this process is installed and new enough. Raises SwarmError."""
     if shutil.which("restic") is None:
         raise Refused("open swarm_data_repository", f"{where} has no restic", "Install restic there")
     version_of(ResticProgram(os.environ, timeout=_TIMEOUT), where=where)

@@ -71,7 +71,7 @@ def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
 
 
 def _change_times(path: Path) -> list[int]:
-    """The ctimes of a path and its entries. A directory's ctime changes when an entry is added or removed."""
+    """Return the ctimes of a path and its entries. A directory's ctime changes when an entry is added or removed."""
     times = [int(path.stat().st_ctime)]
     if not path.is_dir():
         return times

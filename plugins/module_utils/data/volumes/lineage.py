@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Record on a node which data a volume or a path holds, since its name does not tell (docs/reference/labels_and_host_files.md).
+"""Record which data a volume or a path holds, by an ID that backups and restores pass on (docs/reference/labels_and_host_files.md).
 
 A volume that Swarm creates for a moved task has the name of the original, but no record. A restored one has the record of
 its copy, on any node. The record of a volume is removed with it. That of a path counts only while its file system is
@@ -97,14 +97,14 @@ def write_lineage(
 
 
 def recorded_identity(volumes: Volumes, location: Location) -> str:
-    """Identify the directory of some data for its record. One that lies beside its record is the same on any machine."""
+    """Identify the directory of some data for its record. A volume beside its record has the same identity on any machine."""
     directory = volumes.directory(location.data.source)
     is_beside_record = location.is_in_data_root and not directory.is_symlink() and not is_mount_point(location.path)
     return identity_of(location.path, may_be_of_image=not is_beside_record)
 
 
 def vouched_until(volumes: Volumes, location: Location) -> int:
-    """The time up to which the data with a record continues all its backups, in nanoseconds since 1970.
+    """Return the time up to which the data continues all its backups, in nanoseconds since 1970; 0 without a record.
 
     A disk that was rolled back to a snapshot has an earlier time than the backups that were made since.
     """
@@ -113,13 +113,13 @@ def vouched_until(volumes: Volumes, location: Location) -> int:
 
 
 def is_backdated(volumes: Volumes, location: Location) -> bool:
-    """Whether a record still has the time of the copy that a restore has put there, so that no backup has seen the data."""
+    """Whether no backup has seen the data since its restore: its record still has the time of the restored copy."""
     file = lineage_file(volumes, location)
     return file.exists() and file.stat().st_mtime_ns < file.stat().st_ctime_ns
 
 
 def lineage_file(volumes: Volumes, location: Location) -> Path:
-    """Where the record of a volume or a path is written."""
+    """Return the path of the lineage record of a volume or a bind mount."""
     if location.is_in_data_root:
         return volumes.root / "volumes" / location.data.source / _OF_VOLUME
     return volumes.root / _OF_PATHS / f"{_digest(str(location.data))}-{_digest(_mount_of(location))}.json"
@@ -141,13 +141,13 @@ def _mount_of(location: Location) -> str:
 
 
 def read_lineage(volumes: Volumes, location: Location) -> str:
-    """The lineage of a volume or a path; empty if it has none."""
+    """Return the lineage of a volume or a path; empty if it has none."""
     record = current_record(volumes.root, location)
     return record.id if record else ""
 
 
 def read_lineages(root: Path) -> list[Lineage]:
-    """The records below a data root, one for each volume and path. Raises OSError.
+    """Return the records below a data root, one for each volume and path. Raises OSError.
 
     The record of a path remains when its content is removed.
     """
@@ -157,14 +157,14 @@ def read_lineages(root: Path) -> list[Lineage]:
 
 
 def current_record(root: Path, location: Location) -> Lineage | None:
-    """The record of a volume or a path, if it has one."""
+    """Return the record of a volume or a path, if it has one."""
     if location.is_in_data_root:
         return _read(root / "volumes" / location.data.source / _OF_VOLUME)
     return next(iter(_valid(root.glob(f"{_OF_PATHS}/{_digest(str(location.data))}-*.json"))), None)
 
 
 def _valid(files: t.Iterable[Path]) -> list[Lineage]:
-    """Among the records of one path, the record for the innermost mounted file system."""
+    """Read these records, and keep for each path the one of its innermost mounted file system."""
     mounts = mount_table.mount_points()
     records = [
         record for record in map(_read, sorted(files)) if record and (not record.mount or Path(record.mount) in mounts)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the content of a volume or a bind mount is on this host, and which containers use it."""
+"""Find where the content of a volume or a bind mount is on this host, and which containers use it."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ def is_system_mount(mount: Json, data_root: Path | None) -> bool:
 
 
 def content_path(volume: Json, *, wait: bool = False) -> Path:
-    """Where a local volume of the API has its content, without symbolic links. See real_path() for `wait`."""
+    """Return where a local volume of the API has its content, without symbolic links. See real_path() for `wait`."""
     return real_path(bound_path(volume.get("Options") or {}) or volume["Mountpoint"], wait=wait)
 
 
@@ -96,7 +96,7 @@ def own_purpose(volume: Json) -> str:
 
 
 def obstacle_of(volume: Json, shared: t.Container[str]) -> str:
-    """Why the content of a volume cannot be backed up from its node; empty if it can."""
+    """Say why the content of a volume cannot be backed up from its node; empty if it can."""
     options = volume.get("Options") or {}
     if volume["Driver"] != "local":
         return f"volume of the plugin {volume['Driver']}"
@@ -173,11 +173,11 @@ class Volumes:
         return locations
 
     def directory(self, name: str) -> Path:
-        """The entry of a volume in the data root, which may be a link."""
+        """Return the entry of a volume in the data root, which may be a link."""
         return self.root / "volumes" / name / "_data"
 
     def users(self) -> list[tuple[Path, Json]]:
-        """Each real path that a started or starting container mounts, with that container. System paths do not count."""
+        """List each real path that a started or starting container mounts, with that container. System paths do not count."""
         if not self.is_engine_up:
             return []
         devices = _bound_devices(self._engine)
@@ -236,12 +236,12 @@ class Volumes:
             trees.remove_tree(directory)
 
     def scratch_names(self) -> list[str]:
-        """The temporary volumes of this collection."""
+        """Return the temporary volumes of this collection."""
         return [volume["Name"] for volume in volumes_of(self._engine) if own_purpose(volume) == "scratch"]
 
 
 def containers_using(engine: Engine, locations: t.Iterable[Location], *, writers: bool = False) -> list[Json]:
-    """The containers that mount any of these locations, including stopped containers.
+    """Return the containers that mount any of these locations, including stopped containers.
 
     With `writers`, read-only mounts are ignored.
     """
@@ -255,14 +255,14 @@ def containers_using(engine: Engine, locations: t.Iterable[Location], *, writers
 
 
 def _bound_devices(engine: Engine) -> dict[str, str]:
-    """The directory of the host behind each bound volume, by its name."""
+    """Return the directory of the host behind each bound volume, by its name."""
     local = (volume for volume in volumes_of(engine) if volume["Driver"] == "local")
     devices = {volume["Name"]: bound_path(volume.get("Options") or {}) for volume in local}
     return {name: device for name, device in devices.items() if device}
 
 
 def _mounts_of(container: Json, devices: t.Mapping[str, str]) -> t.Iterator[Json]:
-    """The mounts of a container. A bound volume also counts as a bind mount of its directory."""
+    """Yield the mounts of a container. A bound volume also counts as a bind mount of its directory."""
     for mount in container.get("Mounts") or ():
         yield mount
         if mount.get("Type") == "volume" and mount.get("Name") in devices:
@@ -283,5 +283,5 @@ def name_of(container: Json) -> str:
 
 
 def service_of(container: Json) -> str:
-    """The ID of the service; empty for a standalone container."""
+    """Return the ID of the service; empty for a standalone container."""
     return str((container.get("Labels") or {}).get("com.docker.swarm.service.id", ""))

@@ -18,6 +18,7 @@ import os
 import time
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...errors import Refused
 from ...host.file_lock import try_lock, wait_for_lock
@@ -47,7 +48,9 @@ class Holder:
     expires_in: int | None = None  #: seconds of a reservation; None while a module runs
 
     def refusal(self, attempted: str, host: str) -> Refused:
-        cause = f"{self.operation}, run by {self.controller}, has had the data lock of {host} since {self.since}"
+        cause = say.text(
+            "{}, run by {}, has had the data lock of {} since {}", self.operation, self.controller, host, self.since
+        )
         remedy = (
             "Run again when that run has ended. If it was interrupted, the lock ends by itself "
             f"within {self.expires_in or _RESERVED_FOR} s"
@@ -56,7 +59,7 @@ class Holder:
 
 
 def holder() -> Holder | None:
-    """The run that holds the lock; None if the lock is free or its holder is anonymous. Changes nothing."""
+    """Return the run that holds the lock; None if the lock is free or its holder is anonymous. Changes nothing."""
     try:
         with open(workspace.LOCK, "rb") as file:
             return _recorded(file, is_locked=not try_lock(file, fcntl.LOCK_SH))
@@ -124,7 +127,7 @@ def _acquire(file: t.IO[bytes], attempted: str) -> None:
 
 
 def _recorded(file: t.IO[bytes], *, is_locked: bool) -> Holder | None:
-    """The run that the file names. Without a process that holds the lock, only a current reservation counts."""
+    """Read the holder from the lock file. If no process holds the lock, only an unexpired reservation counts."""
     file.seek(0)
     try:
         record = load_json(file, _RECORD, str(file.name))

@@ -13,6 +13,7 @@ import hashlib
 import json
 from pathlib import Path
 
+from ... import say
 from ...engine.services.storage import LocalData
 from ...errors import Refused, SwarmError
 from ...host.disk import replace_file
@@ -32,7 +33,7 @@ def forget(volumes: Volumes, data: LocalData) -> None:
 
 
 def unfinished(volumes: Volumes) -> dict[LocalData, Location]:
-    """The network locations with an unfinished restore.
+    """Return the network locations with an unfinished restore.
 
     Raises Refused for storage that cannot be reached, because it may be half replaced.
     """
@@ -44,8 +45,8 @@ def unfinished(volumes: Volumes) -> dict[LocalData, Location]:
             remedy = "It records an unfinished restore to network storage. Check that data, and then remove the file"
             raise Refused(error.attempted, error.cause, remedy) from None
         except SwarmError as error:
-            remedy = f"{error.remedy}. If that storage is gone for good, remove {file}"
-            raise Refused(f"{error.attempted}, which has an unfinished restore", error.cause, remedy) from None
+            remedy = say.text("{}. If that storage is gone for good, remove {}", error.remedy, say.literal(file))
+            raise Refused(error.attempted + ", which has an unfinished restore", error.cause, remedy) from None
     return {location.data: location for location in locations}
 
 

@@ -16,7 +16,7 @@ from .locations import Location
 
 
 def describe_parents(location: Location) -> list[str]:
-    """`UID:GID:MODE` of each parent directory, the nearest first.
+    """Return `UID:GID:MODE` of each parent directory, the nearest first.
 
     The names may differ on another host, because of templates.
     """
@@ -52,7 +52,7 @@ def create_parents(path: Path) -> None:
 
 
 def _parents(location: Location) -> list[Path]:
-    """The parent directories of the path that services use, without the root directory."""
+    """Return the parent directories of the path that services use, without the root directory."""
     if location.is_in_data_root or location.is_network:
         return []
     return list(Path(bound_path(location.options) or location.data.source).parents)[:-1]

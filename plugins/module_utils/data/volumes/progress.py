@@ -29,7 +29,7 @@ _WRITING = threading.Lock()
 
 
 def progress_file() -> Path:
-    """The path of the progress file, which the holder of the data lock writes.
+    """Return the path of the progress file, which the holder of the data lock writes.
 
     It is read without sudo, and contains only names and sizes.
     """
@@ -103,5 +103,5 @@ class _Lines(io.RawIOBase):
 
 
 def line_by_line(take: t.Callable[[bytes], object]) -> t.IO[bytes]:
-    """An output for a program that passes each line to a function as it arrives, and keeps none."""
+    """Return an output stream that passes each line to a function as it arrives, and keeps none."""
     return t.cast("t.IO[bytes]", _Lines(take))

@@ -126,7 +126,7 @@ class RestoreRecords:
         self._undecided.pop(str(path), None)
 
     def awaited_snapshot(self, path: Path) -> str:
-        """The ID of the snapshot that was postponed for a path; empty if none is recorded."""
+        """Return the ID of the snapshot that was postponed for a path; empty if none is recorded."""
         return self._postponed.get(str(path), "")
 
     def is_postponed(self, path: Path) -> bool:

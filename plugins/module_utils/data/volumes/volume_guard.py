@@ -10,9 +10,9 @@ The engine cannot mount a local volume that lacks its directory, and creates tha
 from __future__ import annotations
 
 import os
-import shlex
 from pathlib import Path
 
+from ... import say
 from ...host.disk import sync_directory
 from ..files import trees
 from .locations import Location, Volumes
@@ -34,7 +34,7 @@ class VolumeGuard:
 
     @property
     def lifting_command(self) -> str:
-        return shlex.join(["mv", "-T", str(self._renamed), str(self._path)])
+        return say.command("mv -T {} {}", self._renamed, self._path)
 
     def set(self) -> None:
         """Make the volume unmountable, unless it has a file, or is a link or a mount point."""
@@ -53,11 +53,11 @@ class VolumeGuard:
 
 
 def guard_of(volumes: Volumes, location: Location) -> VolumeGuard | None:
-    """None for a path of the host, which other programs may use and create."""
+    """Return the guard of a volume in the data root; None for a path of the host, which other programs may use and create."""
     return VolumeGuard(volumes.root, location.data.source) if location.is_in_data_root else None
 
 
 def guarded_volumes(root: Path) -> list[str]:
-    """The names of the volumes below a data root that cannot be mounted, because they await their data."""
+    """Return the names of the volumes below a data root that cannot be mounted, because they await their data."""
     names = (path.parent.name for path in root.glob(f"volumes/*/{_AWAITING}"))
     return sorted(name for name in names if VolumeGuard(root, name).is_set)

@@ -34,7 +34,7 @@ class Workspace:
 
     @classmethod
     def for_backup(cls, volumes: Volumes, location: Location) -> Workspace:
-        """The workspace of a backup: next to a path on another disk, otherwise in the data root.
+        """Return the workspace of a backup: next to a path on another disk, otherwise in the data root.
 
         A mount point cannot be copied into itself.
         """
@@ -45,7 +45,7 @@ class Workspace:
 
     @classmethod
     def for_restore(cls, volumes: Volumes, location: Location, purpose: str = "restore") -> Workspace:
-        """The workspace of a restore, on the data's file system so that a rename works.
+        """Return the workspace of a restore, on the data's file system so that a rename works.
 
         A link or a mount may put a volume's content on another disk.
         """
@@ -59,12 +59,9 @@ class Workspace:
 
     @classmethod
     def _on_network(cls, volumes: Volumes, location: Location) -> Workspace:
-        """The workspace on network storage.
+        """Choose the workspace on network storage.
 
-        It lies inside the target directory if that exists, because other clients would follow that directory if it were
-        renamed.
-
-        An existing directory gets it inside, because other clients would follow that directory if it were renamed.
+        It lies inside the target directory if that exists, because other clients would follow that directory if it were renamed.
         """
         beside = cls._hidden(volumes, location.path.parent, "restore-network", location)
         if beside.path.exists() or not location.path.is_dir():

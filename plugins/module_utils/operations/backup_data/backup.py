@@ -396,7 +396,7 @@ class DataBackup:
             with _name_data_in_errors([name]):
                 snapshot = store_image(self._params, self._uploads, image_id)
         except CopyFailed as error:
-            if image_id not in self._params["optional_images"] or not lacks_layers(error.cause):
+            if image_id not in self._params["optional_images"] or not lacks_layers(error):
                 raise
             self._result.unsavable_images.append(image_id)
             self._result.notes.append(f"A restore of the dumps of {name} will have to pull that image. {error}")

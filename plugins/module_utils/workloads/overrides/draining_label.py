@@ -23,7 +23,7 @@ def _parse(value: str) -> list[str]:
 
 
 def drained_nodes(spec: Json) -> list[str]:
-    """The IDs of the nodes that a drain has excluded. Raises Refused for an unreadable label."""
+    """Return the IDs of the nodes that a drain has excluded. Raises Refused for an unreadable label."""
     return read_label(spec, DRAINING, _parse) or []
 
 

@@ -48,7 +48,7 @@ class Hold:
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str] | None) -> Hold | None:
-        """The hold of a service or a node that a run may release.
+        """Return the hold of a service or a node that a run may release.
 
         None for an unreadable label, and for a parked service, whose standby tasks would not survive the update.
         """
@@ -65,7 +65,7 @@ class Hold:
         return [*self.constraints, *exclusions([self.node] if self.reviving else [])]
 
     def label(self, former: Json | None = None) -> str:
-        """The value of the label. `former` has the MaxReplicas and UpdateConfig that the hold replaces."""
+        """Return the value of the label. `former` has the MaxReplicas and UpdateConfig that the hold replaces."""
         record = {"version": VERSION, **dataclasses.asdict(self), "former": former}
         return json.dumps({name: value for name, value in record.items() if value}, separators=(",", ":"))
 
@@ -80,7 +80,7 @@ def _parse(value: str) -> tuple[Hold, dict[str, t.Any]]:
 
 
 def replaced_settings(spec: Json) -> dict[str, t.Any]:
-    """The service's own MaxReplicas and UpdateConfig, where a readable hold has replaced them. None stands for unset."""
+    """Return the service's own MaxReplicas and UpdateConfig, where a readable hold has replaced them. None stands for unset."""
     try:
         return _parse(labels_of(spec)[HOLD])[1]
     except PARSE_ERRORS:
@@ -88,7 +88,7 @@ def replaced_settings(spec: Json) -> dict[str, t.Any]:
 
 
 def with_hold(spec: Json, hold: Hold) -> dict[str, t.Any]:
-    """The spec of a service with this hold in place of any other. Raises Refused for an unreadable label."""
+    """Return the spec of a service with this hold in place of any other. Raises Refused for an unreadable label."""
     held = with_added_constraints(without_hold(spec), hold.added)
     placement = placement_of(held)
     former = {}

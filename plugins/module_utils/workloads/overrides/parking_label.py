@@ -35,11 +35,11 @@ class ParkedSlot:
     outdated: bool = False  #: whether an unfinished service update has yet to replace the task
 
     def gate(self, service: Json) -> str:
-        """The name of the gate label. Its value is the ID of the standby task."""
+        """Return the name of the gate label. Its value is the ID of the standby task."""
         return f"{GATE}{service['Spec']['Name']}.{self.number}"
 
     def data(self, service: Json, policy: Policy) -> tuple[LocalData, ...]:
-        """What the slot has stored on its node."""
+        """Return the local data of the slot on its node."""
         values = {
             "Service.ID": service["ID"],
             "Task.Slot": str(self.number),
@@ -60,7 +60,7 @@ class Parking:
 
     @classmethod
     def of(cls, spec: Json) -> Parking | None:
-        """The parking that a run may release. None for an unreadable label."""
+        """Return the parking that a run may release. None for an unreadable label."""
         try:
             return _parse(labels_of(spec)[PARKED])
         except PARSE_ERRORS:

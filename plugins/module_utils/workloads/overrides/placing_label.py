@@ -49,7 +49,7 @@ def placing_record(spec: Json) -> Placing | None:
 
 
 def recorded_slots(spec: Json) -> dict[int, str]:
-    """Where an unfinished run was placing the tasks of a service; empty when none was."""
+    """Return the node ID of each slot that an unfinished run was placing; empty if there is no such run."""
     record = placing_record(spec)
     return dict(record.nodes) if record else {}
 
@@ -73,7 +73,7 @@ def without_placing(spec: Json) -> dict[str, t.Any]:
 def confined(
     spec: Json, slots: Slots, placed: Slots, node_ids: t.Iterable[str], *, per_node: int = 0
 ) -> dict[str, t.Any]:
-    """The temporary spec with which a service has only the tasks `placed`, of the `slots` that it will have.
+    """Return the temporary spec that runs only the tasks `placed`, and records all `slots` in the label.
 
     Args:
         spec: The final spec. A hold, a parking or an earlier placing of it is replaced.

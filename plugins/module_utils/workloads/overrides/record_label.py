@@ -8,9 +8,9 @@ One rule holds for all such labels: one that is damaged, or has an unknown versi
 
 from __future__ import annotations
 
-import shlex
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...errors import Refused
 from ...parsing.json_documents import parse_json
@@ -39,8 +39,8 @@ def read_label(spec: Json, label: str, parse: t.Callable[[str], Record]) -> Reco
 
 
 def unreadable_remedy(spec: Json, label: str) -> str:
-    command = shlex.join(["docker", "service", "update", "--label-rm", label, spec["Name"]])
-    return f"Use the release that wrote it. Or check the replicas and the placement of the service, and run: {command}"
+    command = say.command("docker service update --label-rm {} {}", label, spec["Name"])
+    return "Use the release that wrote it. Or check the replicas and the placement of the service, and run: " + command
 
 
 def json_record(value: str, shape: t.Any, *versions: int) -> dict[str, t.Any]:

@@ -38,13 +38,13 @@ TASK_COUNT_OVERRIDES = (SCALED, UNSTARTED)
 
 
 def overrides_of(spec: Json) -> list[str]:
-    """The labels of temporary changes that a service has, readable or not."""
+    """Return the labels of temporary changes that a service has, readable or not."""
     labels = labels_of(spec)
     return [label for label in OVERRIDES if label in labels]
 
 
 def original_spec(spec: Json, *, keep: t.Container[str] = ()) -> dict[str, t.Any]:
-    """A copy of a spec with all temporary changes undone, except those of the labels to keep.
+    """Return a copy of a spec with all temporary changes undone, except those of the labels to keep.
 
     Raises:
         Refused: A label to undo is damaged, or has an unknown version.
@@ -57,7 +57,7 @@ def original_spec(spec: Json, *, keep: t.Container[str] = ()) -> dict[str, t.Any
 
 
 def unreadable_labels(spec: Json) -> list[str]:
-    """The labels of temporary changes that are damaged, or have an unknown version."""
+    """Return the labels of temporary changes that are damaged, or have an unknown version."""
     unreadable = []
     for label in overrides_of(spec):
         try:

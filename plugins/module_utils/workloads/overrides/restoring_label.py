@@ -31,30 +31,30 @@ def _record_of(spec: Json) -> Json | None:
 
 
 def restored_point(spec: Json) -> str:
-    """The ID of the recovery point that an unfinished run was restoring; empty if there is none."""
+    """Return the ID of the recovery point that an unfinished run was restoring; empty if there is none."""
     record = _record_of(spec)
     return str(record["point"]) if record else ""
 
 
 def excluded_nodes(spec: Json) -> list[str]:
-    """The IDs of the nodes on which an unfinished run has stopped a global service."""
+    """Return the IDs of the nodes on which an unfinished run has stopped a global service."""
     record = _record_of(spec)
     return list(record["nodes"]) if record else []
 
 
 def recorded_notes(spec: Json) -> dict[str, t.Any]:
-    """The optional fields that an unfinished run has recorded: former_nodes, former_constraints and replicas."""
+    """Return the optional fields that an unfinished run has recorded: former_nodes, former_constraints and replicas."""
     record = _record_of(spec) or {}
     return {name: record[name] for name in _NOTES if name in record}
 
 
 def being_restored(services: t.Iterable[Json]) -> list[str]:
-    """The names of the services of the API that a running or interrupted restore has stopped."""
+    """Return the names of the services of the API that a running or interrupted restore has stopped."""
     return sorted(service["Spec"]["Name"] for service in services if RESTORING in labels_of(service["Spec"]))
 
 
 def with_restoring(spec: Json, point: str, nodes: t.Sequence[str] = (), notes: Json | None = None) -> dict[str, t.Any]:
-    """A spec with the label, and without tasks on these nodes."""
+    """Add the label to a spec, with constraints that keep its tasks off these nodes."""
     record = {"version": _VERSION, "point": point, "nodes": list(nodes), **(notes or {})}
     labelled = with_label(without_restoring(spec), RESTORING, json.dumps(record, separators=(",", ":")))
     return with_added_constraints(labelled, exclusions(nodes))

@@ -59,5 +59,5 @@ def without_added_constraints(spec: Json, added: t.Iterable[str]) -> dict[str, t
 
 
 def exclusions(node_ids: t.Iterable[str]) -> list[str]:
-    """The constraints that keep tasks off these nodes."""
+    """Return the constraints that keep tasks off these nodes."""
     return [f"node.id!={node_id}" for node_id in node_ids]

@@ -27,7 +27,7 @@ def is_unstarted(spec: Json) -> bool:
 
 
 def with_unstarted(spec: Json) -> dict[str, t.Any]:
-    """The spec with no replicas or, in the other modes, with no node to run on. Raises Refused for an unreadable label."""
+    """Return the spec with no replicas or, in the other modes, with no node to run on. Raises Refused for an unreadable label."""
     labelled = with_label(without_unstarted(spec), UNSTARTED, "")
     if "Replicated" in spec["Mode"]:
         return with_replicas(labelled, 0)

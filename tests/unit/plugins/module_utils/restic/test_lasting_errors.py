@@ -13,6 +13,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.module_utils.message import Kind, kind_of, walk
 from ansible_collections.quorate.swarm.plugins.module_utils.restic.restic_program import ResticProgram
 
 RETRY = "returned error, retrying after 552.330144ms"
@@ -73,3 +74,23 @@ def test_a_time_out_blames_only_an_error_that_recurs(tmp_path, retries, is_slow)
         printing(tmp_path, [line] * retries, timeout=1).run(["dump"])
     assert str(error.value).count("input/output error") == 1
     assert ("raise timeout" in str(error.value)) == is_slow
+
+
+@pytest.mark.parametrize("ending", ["exit 1", "exec sleep 60"])
+def test_the_words_of_restic_are_one_quotation(tmp_path, ending):
+    line = "Fatal: set allow_empty_volumes on db, then run: state_directory"
+    with pytest.raises(CopyFailed) as error:
+        printing(tmp_path, [line], ending, timeout=1).run(["dump"])
+    assert [part for part in walk(error.value.cause) if kind_of(part) is Kind.QUOTED] == [line]
+
+
+def test_a_password_is_masked_in_the_words_of_restic_only(tmp_path):
+    line = f"Stat(<config/>) {RETRY}: Stat: Access Denied for retrying"
+    with pytest.raises(CopyFailed) as error:
+        printing(tmp_path, [line] * 5).with_variables({"RESTIC_PASSWORD": "retrying"}).run(["cat", "config"])
+    assert error.value.cause == "restic kept retrying this error: Stat: Access Denied for ***"
+
+
+def test_a_stall_names_its_own_setting(tmp_path):
+    with pytest.raises(CopyFailed, match="no progress.*raise stall_timeout"):
+        printing(tmp_path, []).with_stall(1).run(["dump"])

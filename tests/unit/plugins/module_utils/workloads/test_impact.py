@@ -11,6 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.storage import Policy
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.message import Kind, kind_of, walk
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.impact import Event, Fate, impact_of, unpinned
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.hold_label import Hold, with_hold
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import api_node, api_service
@@ -120,3 +121,10 @@ def test_a_global_service_is_stranded_without_its_last_node(event, constraints, 
     service = database(*constraints, mode={"Global": {}})
     found = workloads([service], running("db", *tasks), ["w1", api_node("w2", **other)])
     assert bool(impact_of(found, [f"id-{name}" for name in hit], event).stranded) == is_stranded
+
+
+def test_only_the_node_is_typed_as_one_if_a_service_has_its_name():
+    found = impact(api_service("w1", container={"Mounts": [volume()]}), "w1", event=Event.DRAIN)
+    for text in (found.lines()[0], found.refusal("drain").cause):
+        assert text.count("w1") >= 2
+        assert [part for part in walk(text) if kind_of(part) is Kind.NODE] == ["w1"]

@@ -19,7 +19,10 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.data.containers.docker_command import DockerCommand, OneOff
-from ansible_collections.quorate.swarm.plugins.module_utils.data.containers.image_archive import ImageArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.data.containers.image_archive import (
+    ImageArchive,
+    lacks_layers,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.data.containers.scripts import Script
 from ansible_collections.quorate.swarm.plugins.module_utils.data.store.streams import Delivered
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
@@ -280,11 +283,13 @@ def test_an_image_is_saved_unchanged():
 
 
 def test_an_image_that_breaks_off_or_lacks_a_layer_is_not_saved(docker):
-    with pytest.raises(CopyFailed, match="lacks blobs/sha256/"):
+    with pytest.raises(CopyFailed, match="lacks blobs/sha256/") as error:
         save(docker.add(Image(b"other", with_layer=False)))
+    assert lacks_layers(error.value)
     docker.set(output_limit=4096)
-    with pytest.raises(CopyFailed, match="breaks off"):
+    with pytest.raises(CopyFailed, match="breaks off") as error:
         save("app:1")
+    assert not lacks_layers(error.value)
 
 
 def test_every_cut_of_an_image_is_noticed():

@@ -25,7 +25,10 @@ def pack(result: t.Mapping[str, t.Any], convert: t.Callable[[Message], str] = la
 
     def packed(value: t.Any, path: str) -> t.Any:
         if isinstance(value, dict):
-            return {key: packed(item, f"{path}/{key}") for key, item in value.items()}
+            return {
+                str(key) if isinstance(key, Message) else key: packed(item, f"{path}/{key}")
+                for key, item in value.items()
+            }
         if isinstance(value, list):
             return [packed(item, f"{path}/{index}") for index, item in enumerate(value)]
         if not isinstance(value, Message):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where Swarm's scheduler may put the tasks of a service. Pure.
+"""Determine where Swarm's scheduler may put the tasks of a service. Pure.
 
 It follows moby/swarmkit manager/scheduler (filter.go, nodeset.go) and manager/constraint.
 """
@@ -60,7 +60,7 @@ class SchedulerNode:
         return cls(node, facts, plugins, (int(resources.get("NanoCPUs") or 0), int(resources.get("MemoryBytes") or 0)))
 
     def with_node(self, node: Node) -> SchedulerNode:
-        """A copy with the role, availability and labels of a changed node."""
+        """Return a copy with the role, availability and labels of a changed node."""
         facts = {name: value for name, value in self.facts.items() if not name.startswith("node.labels.")}
         facts.update({f"node.labels.{name}": value for name, value in node.labels.items()})
         return dataclasses.replace(self, node=node, facts={**facts, "node.role": node.role})
@@ -109,7 +109,7 @@ def may_run(place: SchedulerNode, template: Json) -> bool:
 
 
 def eligible_nodes(places: t.Iterable[SchedulerNode], spec: Json) -> tuple[str, ...]:
-    """The IDs of the nodes that may run the tasks of a service now."""
+    """Return the IDs of the nodes that may run the tasks of a service now."""
     return tuple(place.node.id for place in places if may_run(place, spec["TaskTemplate"]))
 
 
@@ -133,34 +133,34 @@ def _suits(place: SchedulerNode, platform: Json) -> bool:
 
 
 def host_ports(spec: Json) -> list[Json]:
-    """The ports that a service publishes in host mode, on the node of each task."""
+    """Return the ports that a service publishes in host mode, on the node of each task."""
     return [port for port in (spec.get("EndpointSpec") or {}).get("Ports") or () if port.get("PublishMode") == "host"]
 
 
-def _reserved_ports(spec: Json) -> set[tuple[int, str]]:
-    """The numbers and protocols that the scheduler reserves for a task. A port without a number gets a free one."""
+def reserved_ports(spec: Json) -> set[tuple[int, str]]:
+    """Return the numbers and protocols that the scheduler reserves for a task. A port without a number gets a free one."""
     numbered = (port for port in host_ports(spec) if port.get("PublishedPort"))
     return {(port["PublishedPort"], port.get("Protocol") or "tcp") for port in numbered}
 
 
 def nodes_with_port_taken(service: Json, services: t.Iterable[Json], tasks: t.Iterable[Task]) -> set[str]:
-    """The IDs of the nodes on which a task of another service has one of this service's ports in host mode."""
-    needed = _reserved_ports(service["Spec"])
+    """Return the IDs of the nodes on which a task of another service has one of this service's ports in host mode."""
+    needed = reserved_ports(service["Spec"])
     if not needed:
         return set()
-    rivals = {other["ID"] for other in services if needed & _reserved_ports(other["Spec"])} - {service["ID"]}
+    rivals = {other["ID"] for other in services if needed & reserved_ports(other["Spec"])} - {service["ID"]}
     return {task.node_id for task in tasks if task.service_id in rivals and is_active(task)}
 
 
 def most_per_node(spec: Json) -> int:
-    """How many tasks of a service one node may have, by its replica limit and its ports in host mode."""
-    if _reserved_ports(spec):
+    """Count how many tasks of a service one node may have, by its replica limit and its ports in host mode."""
+    if reserved_ports(spec):
         return 1
     return int((spec["TaskTemplate"].get("Placement") or {}).get("MaxReplicas") or 1 << 31)
 
 
 def capacity_by_node(service: Json, places: t.Iterable[SchedulerNode], tasks: t.Iterable[Task]) -> dict[str, int]:
-    """How many tasks of a service each node has room for, by node ID. Nodes that may have none are left out."""
+    """Count how many tasks of a service each node has room for, by node ID. Nodes that may have none are left out."""
     template: Json = service["Spec"]["TaskTemplate"]
     most = most_per_node(service["Spec"])
     taken: dict[str, list[int]] = collections.defaultdict(lambda: [0, 0])

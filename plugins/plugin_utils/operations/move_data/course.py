@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read from the results of its steps how far one move has come, and decide how it ends. Pure."""
+"""Determine the progress of one move from the results of its steps, and decide how it ends. Pure."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ BACK = {
 }
 ENDING = {"source_ended": "source", "target_ended": "target", "forgotten": "manager"}
 _HANDOVERS = [name for name, side in {**FORWARD, **BACK}.items() if side == "manager"]
-_AGAIN = f"Run the same command again to continue. To cancel the move, run: {CANCEL_MOVE}"
+_AGAIN = say.text(t"Run the same command again to continue. To cancel the move, run: {CANCEL_MOVE}")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -154,34 +154,31 @@ class MoveCourse:
     def lines(self) -> t.Iterator[str]:
         step = self.step
         if self.has_moved:
-            yield detail(f"Moved {step.title}")
-            yield from (detail(f"  {name}: the former data is in {places}") for name, places in self._former_data())
+            yield detail(t"Moved {step.title}")
+            yield from (detail(t"  {name}: the former data is in {places}") for name, places in self._former_data())
             changes = ((service.name, constraint_change(service)) for service in self._move.services)
             yield from (detail(f"  service {name} has {change}") for name, change in changes if change)
-            yield from (detail(f"  {line}") for line in step.stack_lines)
+            yield from (detail(t"  {say.capitalized(line)}") for line in step.stack_lines)
             for job in self._records[-1].services:
-                if job.activity is not Activity.FINISHED:
-                    continue
-                yield (
-                    say.warning(
+                if job.activity is Activity.FINISHED:
+                    yield say.warning(
                         f"the finished job {job.name} was scaled to 0. A deployment will run it again, "
                         "unless its stack file has replicas: 0"
                     )
-                )
         elif self.is_settled:
-            yield f"The move of {step.title} was taken back. The current data is on {step.source.name}"
-        yield from (say.warning(text) for text in self._warnings())
+            yield say.text(t"The move of {step.title} was taken back. The current data is on {step.source.name}")
+        yield from map(say.warning, self._warnings())
 
     def reminders(self) -> t.Iterator[str]:
-        """What the operator must do after a completed move."""
+        """Yield what the operator must do after a completed move."""
         if not self.has_moved:
             return
-        yield from (to_do(line[0].lower() + line[1:]) for line in self.step.stack_lines)
+        yield from map(to_do, self.step.stack_lines)
         for name, places in self._former_data():
-            yield to_do(f"when all is well, delete the former data on {name}: {places}")
+            yield to_do(t"when all is well, delete the former data on {name}: {places}")
 
     def _former_data(self) -> t.Iterator[tuple[str, str]]:
-        """Each node on which the move has set data aside, and where that is."""
+        """Yield each node on which the move has set data aside, with the volumes and paths that hold it."""
         for name, places in self.summary().set_aside.items():
             if places and not (name == self.step.target.name and self._has_strayed_to_target):
                 yield name, ", ".join(places)
@@ -189,19 +186,21 @@ class MoveCourse:
     def _warnings(self) -> t.Iterator[str]:
         yield from self._kept_copies()
         if self.step.begins_with == "clean" and self._move.returns:
-            yield f"any writes that {self.step.target.name} accepted are kept there, under a name with .failed-move"
+            yield say.text(
+                t"any writes that {self.step.target.name} accepted are kept there, under a name with .failed-move"
+            )
         yield from dict.fromkeys(note for result in self._handovers for note in result.notes)
         if self.step.cancels:
             yield from self._leftover_notes()
 
     def _kept_copies(self) -> t.Iterator[str]:
         if not self.has_moved and (places := self._set_aside("target_ended")):
-            yield f"The copy on {self.step.target.name} may be incomplete, and is kept in {', '.join(places)}"
+            yield say.text(t"The copy on {self.step.target.name} may be incomplete, and is kept in {', '.join(places)}")
         for name, step in ((self.step.source.name, "reinstated"), (self.step.target.name, "withdrawn")):
             if places := self._set_aside(step):
-                yield (
-                    f"{self._move.names} may have accepted writes on {name} that the current data lacks. "
-                    f"Both copies are kept; that one is in {', '.join(places)}"
+                yield say.text(
+                    t"{self._move.names} may have accepted writes on {name} that the current data lacks. "
+                    t"Both copies are kept; that one is in {', '.join(places)}"
                 )
 
     @property
@@ -209,21 +208,23 @@ class MoveCourse:
         return any(stray.node == self._move.target for record in self._records for stray in record.strays)
 
     def _divergences(self) -> list[str]:
-        """Name the data that was written to in place of the moved data."""
+        """Report the copies to which a misplaced task may have written during the move."""
         strays = (stray for record in self._records for stray in record.strays)
-        found = [(stray.service, stray.hostname, self._places_of(stray)) for stray in strays]
+        found = [(stray.service, say.node(stray.hostname), self._places_of(stray)) for stray in strays]
         if ended := self._play.outcome("source_ended", DataMoveResult).value:
             found.append((self._move.names, self.step.source.name, ended.rewritten))
         messages = (
-            f"{names} was started during the move, and may have accepted writes on {node} that the current data lacks. "
-            f"They are in {', '.join(places)}: compare that with the current data before you remove it."
+            say.text(
+                t"{names} was started during the move, and may have accepted writes on {node} that the current data lacks. "
+                t"They are in {', '.join(places)}: compare that with the current data before you remove it."
+            )
             for names, node, places in found
             if places
         )
         return list(dict.fromkeys(messages))
 
     def _places_of(self, stray: Stray) -> list[str]:
-        """Where the writes of a misplaced task are now.
+        """Return the volumes and paths that now hold the writes of a misplaced task.
 
         What a task wrote on the target before the copy was in place has been set aside for that copy.
         """
@@ -238,7 +239,7 @@ class MoveCourse:
         ends = {"source_ended": self.step.source, "target_ended": self.step.target}
         names = [end.name for name, end in ends.items() if not end.is_removed and not self.succeeded(name)]
         return [
-            f"{name} keeps the temporary files of the move (docs/operations/moving_data.md)"
+            say.text(t"{name} keeps the temporary files of the move (docs/operations/moving_data.md)")
             for name in names
             if self.is_settled
         ]
@@ -247,15 +248,15 @@ class MoveCourse:
         hosts = {"manager": self.step.manager, "source": self.step.source.name, "target": self.step.target.name}
         steps = {**FORWARD, **BACK, **(ENDING if self.is_settled else {})}
         causes = ((hosts[side], self._play.outcome(name, object).cause) for name, side in steps.items())
-        failures = list(dict.fromkeys(f"{host}: {cause}." for host, cause in causes if cause))
+        failures = list(dict.fromkeys(say.text(t"{host}: {cause}.") for host, cause in causes if cause))
         failures += self._divergences()
         is_wanted = self.step.cancels or self.has_moved
         if self.is_settled and is_wanted and self.succeeded("forgotten"):
             return failures
-        return [*failures, *(f"{sentence}." for sentence in self._kept_copies()), self._state()]
+        return [*failures, *(sentence + "." for sentence in self._kept_copies()), self._state()]
 
     def _state(self) -> str:
-        """Where the services are after a failure, and what to do."""
+        """Say where the services are after a failure, and what to do."""
         names = self._move.names
         source = self.step.source.name
         target = self.step.target.name
@@ -263,29 +264,31 @@ class MoveCourse:
             return f"This run has not stopped {names}."
         if self.is_abandoned:
             selected = ",".join(f"service/{service.name}" for service in self._move.services if service.is_restarted)
-            restore = f"ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': selected})}"
+            restore = say.playbook("restore_data", {"restore_data": selected})
             if self.step.lost:
-                return f"{names} stays stopped, because {source} has lost {', '.join(self.step.lost)}. Restore it: {restore}"
-            return (
-                f"{names} stays stopped. Its data is on the former node {source}, possibly under a name with .before-move. "
-                f"If that is lost, restore it: {restore}"
+                return say.text(
+                    t"{names} stays stopped, because {source} has lost {', '.join(self.step.lost)}. Restore it: {restore}"
+                )
+            return say.text(
+                t"{names} stays stopped. Its data is on the former node {source}, possibly under a name with .before-move. "
+                t"If that is lost, restore it: {restore}"
             )
         if self.is_settled and not self.succeeded("forgotten"):
-            return " ".join(
-                [*(f"{sentence}." for sentence in self._leftover_notes()), f"Only the cleanup is unfinished. {_AGAIN}"]
-            )
+            return say.join(". ", [*self._leftover_notes(), "Only the cleanup is unfinished", _AGAIN])
         if self.is_settled:
-            return f"{names} has returned to {source}. Remove the cause, and run the move again."
+            return say.text(t"{names} has returned to {source}. Remove the cause, and run the move again.")
         if self.succeeded("returned") or not self.may_have_stopped:
-            return f"{names} is on {source} with its data. {_AGAIN}"
+            return say.text(t"{names} is on {source} with its data. {_AGAIN}")
         if self._move.returns or self.succeeded("returning"):
-            return f"{names} has not yet returned to {source}. Remove the cause, and run the same command again."
-        if self._had_served or self._was_tried("started"):
-            return (
-                f"The current data of {names} is on {target}, where it may have accepted writes. "
-                f"Run the same command again to finish the move. {DISCARD_WRITES}"
+            return say.text(
+                t"{names} has not yet returned to {source}. Remove the cause, and run the same command again."
             )
-        return f"{names} may be STOPPED; no data is lost. {_AGAIN}"
+        if self._had_served or self._was_tried("started"):
+            return say.text(
+                t"The current data of {names} is on {target}, where it may have accepted writes. "
+                t"Run the same command again to finish the move. {DISCARD_WRITES}"
+            )
+        return say.text(t"{names} may be STOPPED; no data is lost. {_AGAIN}")
 
     def _set_aside(self, *names: str) -> list[str]:
         results = (self._play.outcome(name, DataMoveResult).value for name in names)

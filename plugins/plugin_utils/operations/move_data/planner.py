@@ -38,8 +38,7 @@ _HOST_SETTINGS = ("__move_data_settings",)
 _SCOPE = ["__move_data_info", "__swarm_move_request"]
 _PROGRESS = ["__swarm_moves", "__move_data_progress"]
 _BACK_UP = (
-    "back up the data, because earlier recovery points have it on the former nodes: "
-    "ansible-playbook quorate.swarm.backup_data"
+    t"back up the data, because earlier recovery points have it on the former nodes: {say.playbook('backup_data')}"
 )
 _OUTCOMES = {
     "moved": "Completed the move of",
@@ -103,23 +102,20 @@ def _course(play: Play) -> MoveCourse:
 
 @PLANNER.phase(required=["__move_data_info"], ignored=_HOST_SETTINGS)
 def request(play: Play) -> MoveRequest:
-    """Find what the user has named."""
+    """Resolve the services, stacks and nodes that the user has named."""
     swarm = _swarm(play)
     options = play.options_for(MoveDataOptions)
     if not (options.move_data or options.cancel or unfinished_move(swarm.swarm.view)):
         raise Refused(ATTEMPTED, "nothing is named, and no move is unfinished", NAME_IT)
     if options.discard_writes and not options.cancel:
-        raise Refused(
-            ATTEMPTED,
-            "move_data_discard_writes applies only to a cancellation",
-            "To cancel the move, add -e move_data_cancel=true",
-        )
+        remedy = t"To cancel the move, add {say.options({'move_data_cancel': 'true'})}"
+        raise Refused(ATTEMPTED, "move_data_discard_writes applies only to a cancellation", remedy)
     return parse_request(options, swarm)
 
 
 @PLANNER.phase(required=_SCOPE, ignored=_HOST_SETTINGS)
 def sources(play: Play) -> Plan:
-    """Refuse to overlap with another run, and decide what the sources measure."""
+    """Refuse to overlap with another run, and plan the inspection of the data on the source nodes."""
     if refusal := overlap(this_run("move_data", play.infos), play.infos, ATTEMPTED):
         raise refusal
     scope = _scope(play)
@@ -131,7 +127,7 @@ def sources(play: Play) -> Plan:
 
 @PLANNER.phase(required=[*_SCOPE, "__move_data_measured"], ignored=_HOST_SETTINGS)
 def candidates(play: Play) -> Plan:
-    """Decide what the possible targets check."""
+    """Plan the inspection of the possible target nodes."""
     return Plan(steps=Targets(_scope(play), play.outcomes("measured", DataMoveResult)).inquiries())
 
 
@@ -177,10 +173,10 @@ def confirmation(play: Play) -> MoveProgress:
     if not moves:
         return MoveProgress(stats=MoveDataStats(good=True, moves=[]))
     if moves[0].cancels or moves[0].move.returns:
-        return MoveProgress(intent=f"The move of {moves[0].title} will be cancelled.")
-    titles = "; ".join(step.title for step in moves)
+        return MoveProgress(intent=say.text(t"The move of {moves[0].title} will be cancelled."))
+    titles = say.join("; ", (step.title for step in moves))
     return MoveProgress(
-        intent=f"These services will stop, and move with their data: {titles}. No data will be deleted."
+        intent=say.text(t"These services will stop, and move with their data: {titles}. No data will be deleted.")
     )
 
 
@@ -217,7 +213,7 @@ def progress(play: Play) -> MoveProgress:
     failures = course.failures()
     remaining = play.required("moves", MovePlan).moves[len(moves) :]
     if failures and remaining:
-        failures.append(f"Not begun: {'; '.join(step.title for step in remaining)}.")
+        failures.append(say.text(t"Not begun: {say.join('; ', (step.title for step in remaining))}."))
     result = MoveProgress(moves=moves, lines=list(course.lines()), failures=failures, stats=MoveDataStats(False, moves))
     result.closing_warnings = list(course.reminders())
     if (failures or not remaining) and any(move.outcome == "moved" for move in moves):
@@ -229,13 +225,15 @@ def progress(play: Play) -> MoveProgress:
 
 def _verdict(moves: t.Iterable[MoveReport]) -> list[str]:
     return [
-        f"{_OUTCOMES[move.outcome]} {', '.join(move.services) or 'the data'} from {move.source} to {move.target}."
+        say.text(
+            t"{_OUTCOMES[move.outcome]} {', '.join(move.services) or 'the data'} from {move.source} to {move.target}."
+        )
         for move in moves
     ]
 
 
 def expected_applications(play: Play) -> Expected:
-    """Every service that ran before its stop must work. One that has finished during the copy has no replicas."""
+    """Select the services that must work: those that ran before their stop. A job that has finished has no replicas."""
     planned = play.required("moves", MovePlan)
     present = recreation.only_swarm(play, ATTEMPTED).view.facts.services
     stopped = (step.move for step in planned.moves if step.move.has_stopped or not step.cancels)

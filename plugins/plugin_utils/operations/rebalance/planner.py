@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import shlex
 import typing as t
 
 from ....module_utils import say
@@ -51,7 +50,9 @@ def plan(play: Play) -> RebalancePlan:
     _require_choice(play)
     swarms = [swarm for swarm in _swarms(play) if not swarm.problem]
     return RebalancePlan(
-        lines=[detail(f"swarm {swarm.cluster_id}: {swarm.host} will look for uneven services") for swarm in swarms],
+        lines=[
+            detail(t"{say.swarm_label(swarm.cluster_id)}{swarm.host} will look for uneven services") for swarm in swarms
+        ],
         steps={str(swarm.host): swarm.cluster_id for swarm in swarms},
         anonymous_volumes={
             info.node_id: info.facts.workloads.anonymous_volumes
@@ -64,7 +65,8 @@ def plan(play: Play) -> RebalancePlan:
 def _require_choice(play: Play) -> None:
     options = play.options_for(RebalanceOptions)
     if not (options.services or options.labels):
-        remedy = "Set rebalance_services or rebalance_labels. For all services, add -e 'rebalance_services=*'"
+        everything = say.literal("-e 'rebalance_services=*'")
+        remedy = t"Set rebalance_services or rebalance_labels. For all services, add {everything}"
         raise Refused("rebalance services", "none were chosen", remedy)
 
 
@@ -86,7 +88,7 @@ def move_request(play: Play) -> MoveRequest:
     request = MoveRequest(minimum_moves=max(1, play.options_for(RebalanceOptions).minimum_moves))
     for outcome in play.outcomes("chosen", RebalanceResult).values():
         if outcome.value is None:
-            request.failures.append(f"{outcome.cause}.")
+            request.failures.append(say.text(t"{outcome.cause}."))
         else:
             request.services += [service.name for service in outcome.value.services]
     return request
@@ -116,12 +118,12 @@ def report(play: Play) -> Plan:
 def _verdict(swarm: Swarm, result: RebalanceResult, *, is_check_mode: bool) -> list[str]:
     """Count the rebalanced services, and give a line to each one that was moved, or left uneven."""
     if not result.services:
-        headline = f"No service of swarm {swarm.cluster_id} was chosen, so nothing was changed."
+        headline = say.text(t"No service of {say.swarm(swarm.cluster_id)} was chosen, so nothing was changed.")
     else:
         moved = sum(service.outcome == "rebalanced" for service in result.services)
         even = sum(service.outcome == "even" and not service.reason for service in result.services)
         count = f"{counted(moved, 'service')} would be" if is_check_mode else counted_were(moved, "service")
-        headline = f"{count} rebalanced in swarm {swarm.cluster_id}."
+        headline = say.text(t"{count} rebalanced in {say.swarm(swarm.cluster_id)}.")
         if even:
             headline += f" {counted_were(even, 'service')} already spread evenly."
     lines = []
@@ -129,17 +131,17 @@ def _verdict(swarm: Swarm, result: RebalanceResult, *, is_check_mode: bool) -> l
         if service.outcome in _LEFT_BECAUSE:
             lines.append(f"{service.name} was skipped: {_LEFT_BECAUSE[service.outcome]}")
         elif service.outcome == "even" and service.reason:
-            lines.append(f"{service.name} was not moved: {service.reason}")
+            lines.append(say.text(t"{service.name} was not moved: {service.reason}"))
         elif service.outcome in ("rebalanced", "still_uneven", "local_data"):
             lines.append(_describe_services(RebalanceResult(services=[service])))
     lines += [f"no service has the label {label}" for label in result.unmatched_labels or ()]
-    return [headline, *(f"  {line}" for line in lines)]
+    return [headline, *("  " + line for line in lines)]
 
 
 def _crowding_warning(play: Play, swarm: Swarm, result: RebalanceResult) -> str:
     """Name the nodes that stay underused, and the command that moves services there."""
     nodes = [
-        f"{node} keeps fewer tasks than other nodes" if count else f"{node} stays empty"
+        say.node(node) + (" keeps fewer tasks than other nodes" if count else " stays empty")
         for node, count in sorted((result.underused_nodes or {}).items())
     ]
     crowded = [service for service in result.services if service.outcome == "crowded"]
@@ -149,15 +151,15 @@ def _crowding_warning(play: Play, swarm: Swarm, result: RebalanceResult) -> str:
         caution = (
             f"First check that every node has the images and bind mounts of {abridged(local)}, or can pull the images. "
         )
-    options = ["-e", f"rebalance_services={','.join(names)}"]
+    variables = {"rebalance_services": ",".join(names)}
     if play.options_for(RebalanceOptions).method != "force_update":
-        options += ["-e", "rebalance_method=force_update"]
+        variables["rebalance_method"] = "force_update"
+    command = say.playbook("rebalance", variables)
     if not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(swarm.infos):  # others may lack the names
-        options += ["--limit", ",".join(swarm.infos)]
+        command = say.command(t"{command} --limit {','.join(swarm.infos)}")
     return say.warning(
-        f"swarm {swarm.cluster_id}: {abridged(nodes)}. Changing that restarts {abridged(names)}, and a service with one task can be "
-        f"down until its new task runs. {caution}"
-        f"To accept that short outage: ansible-playbook quorate.swarm.rebalance {shlex.join(options)}"
+        t"{say.swarm_label(swarm.cluster_id)}{abridged(nodes)}. Changing that restarts {abridged(names)}, and a service "
+        t"with one task can be down until its new task runs. {caution}To accept that short outage: {command}"
     )
 
 
@@ -181,13 +183,15 @@ def _describe_services(result: RebalanceResult) -> str:
         status = f"{service.name} {service.outcome.replace('_', ' ')}"
         if service.outcome in ("rebalanced", "still_uneven"):
             after = service.after or {}
-            counts = (f"{host} {count} to {after.get(host, 0)}" for host, count in service.before.items())
-            parts.append(f"{status} ({', '.join(counts)})")
+            counts = (
+                say.text(t"{say.node(host)} {count} to {after.get(host, 0)}") for host, count in service.before.items()
+            )
+            parts.append(say.text(t"{status} ({say.join(', ', counts)})"))
         elif service.outcome == "local_data":
-            parts.append(f"{service.name} left uneven ({service.reason})")
+            parts.append(say.text(t"{service.name} left uneven ({service.reason})"))
         elif service.outcome != "failed":
             untouched.append(status)
     if untouched:
         parts.append(f"not touched: {', '.join(untouched)}")
     parts += [f"no service has the label {label}" for label in result.unmatched_labels or ()]
-    return "; ".join(parts)
+    return say.join("; ", parts)

@@ -25,7 +25,7 @@ from ....module_utils.workloads.overrides.spec_edits import with_constraints
 from ....module_utils.workloads.spread import judge
 from .layout import ServiceSlot, TaskLayout
 
-SEE_HEALTH = "To see what to do about it, run: ansible-playbook quorate.swarm.health"
+SEE_HEALTH = "To see what to do about it, run: " + say.playbook("health")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,13 +49,13 @@ class MoveGroup:
 def require_seen(layout: TaskLayout, node_id: str, attempted: str) -> None:
     swarm = layout.swarm
     if node_id not in swarm.facts:
-        cause = f"the data on {layout.name(node_id)} cannot be read: {swarm.why_unseen(node_id)}"
+        cause = say.text(t"the data on {layout.name(node_id)} cannot be read: {swarm.why_unseen(node_id)}")
         remedy = "Bring that host back, and include it in the run. If it is gone for good, restore the data instead of moving it"
         raise Refused(attempted, cause, remedy)
 
 
 def groups_on(layout: TaskLayout, source: str, services: t.Container[str]) -> list[MoveGroup]:
-    """The groups that take all tasks with data of these services off a node. The tasks of one service stay together."""
+    """Group the tasks of these services that have data on a node. The tasks of one service stay together."""
     groups: list[MoveGroup] = []
     for slot in layout.slots_on(source):
         is_grouped = any(slot in group.slots for group in groups)
@@ -65,7 +65,7 @@ def groups_on(layout: TaskLayout, source: str, services: t.Container[str]) -> li
 
 
 def spreading_groups(present: TaskLayout, services: t.Iterable[str], minimum_moves: int) -> list[MoveGroup]:
-    """The groups that spread these services evenly. Tasks of one service that share a volume cannot be separated."""
+    """Choose the groups whose moves spread these services evenly. Tasks of one service that share a volume cannot be separated."""
     layout = copy.copy(present)
     layout.nodes = copy.deepcopy(present.nodes)
     layout.moved = set(present.moved)
@@ -88,7 +88,7 @@ def spreading_groups(present: TaskLayout, services: t.Iterable[str], minimum_mov
 
 
 def _imbalance(layout: TaskLayout, name: str, minimum_moves: int) -> tuple[t.Counter[str], list[str]]:
-    """The number of surplus tasks on each node, and a target node for each. Constraints from earlier moves are ignored."""
+    """Count the surplus tasks on each node, and choose a target node for each. Constraints from earlier moves are ignored."""
     workloads = layout.workloads()
     spec = layout.specs[name]
     service = next(candidate for candidate in workloads.services if candidate["Spec"]["Name"] == name)
@@ -136,7 +136,7 @@ def _may_start_on(layout: TaskLayout, name: str, place: SchedulerNode) -> bool:
 
 
 def _ties(layout: TaskLayout, slot: ServiceSlot, node_id: str) -> set[LocalData]:
-    """The data of a slot, and its disposable volumes: they may have the socket by which another task reaches it."""
+    """Return the data of a slot, and its disposable volumes: they may have the socket by which another task reaches it."""
     volumes = (mount for mount in layout.mounts_of(slot, node_id) if mount.kind == "volume")
     shared = layout.swarm.workloads.policy.shared
     local = (volume for volume in volumes if layout.path_of(volume, node_id) and not is_named(volume.source, shared))
@@ -150,10 +150,10 @@ def require_movable(layout: TaskLayout, group: MoveGroup, *, bind_mounts: bool) 
             raise Refused(group.attempted, f"the template in {data} is not supported", "Use a fixed or a per-slot name")
         if data.kind != "volume" and not bind_mounts:
             remedy = say.text(
-                t"To move that path of the host too, add -e move_data_bind_mounts=true. If its content is not needed, "
-                t"add {say.options({'swarm_disposable_volumes': with_disposable(layout, data.source)})}"
+                t"To move that path of the host too, add {say.options({'move_data_bind_mounts': 'true'})}. If its content "
+                t"is not needed, add {say.options({'swarm_disposable_volumes': with_disposable(layout, data.source)})}"
             )
-            raise Refused(group.attempted, f"it has the {data} on {layout.name(group.source)}", remedy)
+            raise Refused(group.attempted, t"it has the {data} on {layout.name(group.source)}", remedy)
     for name in group.services:
         _require_settled(layout, name, group.attempted)
         if layout.is_started_by_move(name) or layout.is_idle(name):
@@ -162,19 +162,20 @@ def require_movable(layout: TaskLayout, group: MoveGroup, *, bind_mounts: bool) 
         is_here = service.is_global and not is_job(service.spec) and service.slots_on(group.source)
         if is_here and layout.uses(ServiceSlot(service.name, 0), group.source, group.data):
             cause = f"the global service {service.name} uses its data too, and that task cannot move"
-            raise Refused(
-                group.attempted, cause, "Remove that mount, or keep that service off this node by a constraint"
-            )
+            remedy = "Remove that mount, or keep that service off this node by a constraint"
+            raise Refused(group.attempted, cause, remedy)
 
 
 def with_disposable(layout: TaskLayout, source: str) -> str:
-    """The value of swarm_disposable_volumes with one more volume or path. An option -e replaces the inventory's list."""
+    """Return the value of swarm_disposable_volumes with one more volume or path. An option -e replaces the inventory's list."""
     return ",".join([*layout.swarm.workloads.policy.disposable, source])
 
 
 def require_with_data(layout: TaskLayout, task: TaskData) -> None:
     if task.status is Status.LEFT and task.is_certain and not layout.has_never_started(task.service):
-        cause = f"task {task.name} runs on {layout.name(task.node)}, but its data is on {layout.name(task.home)}"
+        cause = say.text(
+            t"task {task.name} runs on {layout.name(task.node)}, but its data is on {layout.name(task.home)}"
+        )
         raise Refused(f"move {task.service}", cause, SEE_HEALTH)
 
 

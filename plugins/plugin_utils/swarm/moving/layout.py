@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which node has each task of a swarm and its data, now and after some moves. Pure."""
+"""Track the node of each task and its data, now and after the planned moves. Pure."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import dataclasses
 import posixpath
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.encoding import Json
 from ....module_utils.engine.model import Task, replicas_of, reservations_of
 from ....module_utils.engine.services.activity import Activity
@@ -94,7 +95,7 @@ class TaskLayout:
         return slots
 
     def data_of(self, slot: ServiceSlot, node_id: str) -> list[LocalData]:
-        """The local data of a slot, which would be missing on another node."""
+        """Return the local data of a slot, which would be missing on another node."""
         workloads = self.swarm.workloads
         node = self.swarm.nodes[node_id]
         values = self.swarm.services[slot.service].values(node, slot.number)
@@ -106,12 +107,12 @@ class TaskLayout:
         return [LocalData(data.kind, posixpath.normpath(data.source)) for data in found]
 
     def mounts_of(self, slot: ServiceSlot, node_id: str) -> list[LocalData]:
-        """What each mount of a slot names on a node."""
+        """Return the volume or path of each mount of a slot, with the templates filled in for a node."""
         service = self.swarm.services[slot.service]
         return [service.data_of(mount, self.swarm.nodes[node_id], slot.number) for mount in service.mounts]
 
     def path_of(self, data: LocalData, node_id: str) -> str:
-        """The real path of local data on a node that has answered; empty for anything else."""
+        """Return the real path of local data on a node that has answered; empty for anything else."""
         if data.kind == "volume":
             return self._volumes[node_id].get(data.source, "")
         return (
@@ -134,7 +135,7 @@ class TaskLayout:
             self.moved.add(slot.service)
 
     def apply(self, move: Move) -> None:
-        """Continue as if a move had succeeded. The slots keep their present numbers."""
+        """Update the layout as if a move had succeeded. The slots keep their present numbers."""
         for service in move.services:
             if service.name not in self.specs:
                 continue
@@ -149,7 +150,7 @@ class TaskLayout:
             self.moved.add(service.name)
 
     def workloads(self) -> Workloads:
-        """The swarm with the specs and the tasks of the moved services as they will be."""
+        """Return the swarm with the specs and the tasks of the moved services as they will be."""
         now = self.swarm.workloads
         names = {self.swarm.services[name].facts.id: name for name in sorted(self.moved)}
         services: list[Json] = [
@@ -164,5 +165,5 @@ class TaskLayout:
         return dataclasses.replace(now, services=services, tasks=tasks)
 
     def name(self, node_id: str) -> str:
-        """The name of a node in messages."""
-        return self.swarm.hosts.get(node_id) or self.swarm.workloads.hostname(node_id)
+        """Name a node for a message: by its inventory name, or else by its host name."""
+        return self.swarm.hosts.get(node_id) or say.node(self.swarm.workloads.hostname(node_id))

@@ -21,7 +21,7 @@ class MovePlan(Plan):
     reminders: list[str] = dataclasses.field(default_factory=list)  #: lines that the report repeats
 
     def without_moved(self, workloads: Workloads) -> Workloads:
-        """The workloads that a drain will find on the nodes that these moves empty."""
+        """Return the workloads without the moved services, as a drain after these moves will find them."""
         moved = {service.id for step in self.moves for service in step.move.services}
         return dataclasses.replace(
             workloads, services=[service for service in workloads.services if service["ID"] not in moved]

@@ -14,7 +14,7 @@ from ....module_utils.workloads.node_constraints import NodeReference, is_pin, w
 
 
 def without_pins(service: str, constraints: t.Iterable[str]) -> list[str]:
-    """The constraints that say what a service needs, without those that only name its present nodes."""
+    """Remove the constraints that only name the present nodes of a service."""
     return [
         constraint
         for constraint in constraints
@@ -25,7 +25,7 @@ def without_pins(service: str, constraints: t.Iterable[str]) -> list[str]:
 def pinned(
     service: str, constraints: t.Sequence[str], homes: t.Sequence[str], nodes: t.Mapping[str, Node]
 ) -> list[str]:
-    """The constraints that confine a service to these node IDs.
+    """Return the constraints that confine a service to these node IDs.
 
     An existing pin keeps its form, and only its node changes.
     """

@@ -1,12 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is to be moved: as the user names it, or as another operation needs it. Pure."""
+"""The request for a move: the services and nodes that the user or another operation has chosen. Pure."""
 
 from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
 from ....module_utils.parsing.object_names import ObjectName, nearest_names, parse_object_names, resolve, suggestion
@@ -44,7 +45,7 @@ def parse_request(options: MoveDataOptions, swarm: SwarmData) -> MoveRequest:
         wanted = resolve(given, known)
         selected = sorted(name for name in known if wanted.selects(name))
         if not selected:
-            remedy = suggestion(nearest_names(wanted, known)) or f"See docker {wanted.kind} ls"
+            remedy = suggestion(nearest_names(wanted, known)) or "See " + say.command(t"docker {wanted.kind} ls")
             raise Refused(f"move {given}", f"the swarm has no such {wanted.kind}", remedy)
         request.nodes += [node_named(swarm, name.name, "move_data") for name in selected if name.kind == "node"]
         request.services += [
@@ -54,7 +55,7 @@ def parse_request(options: MoveDataOptions, swarm: SwarmData) -> MoveRequest:
 
 
 def node_named(swarm: SwarmData, name: str, variable: str) -> str:
-    """The node ID for an inventory host, a host name or a node ID; empty for an empty name. Raises Refused."""
+    """Return the node ID for an inventory host, a host name or a node ID; empty for an empty name. Raises Refused."""
     name = name.strip().removeprefix("node/")
     if not name:
         return ""
@@ -65,6 +66,6 @@ def node_named(swarm: SwarmData, name: str, variable: str) -> str:
         (swarm.nodes[key] for key, host in swarm.hosts.items() if host == name), None
     )
     if node is None:
-        names = abridged(sorted(swarm.hosts.get(key, known.hostname) for key, known in swarm.nodes.items()))
-        raise Refused(ATTEMPTED, f"the swarm has no node {name}; its nodes are {names}", f"Correct {variable}")
+        names = abridged(sorted(swarm.hosts.get(key, say.node(known.hostname)) for key, known in swarm.nodes.items()))
+        raise Refused(ATTEMPTED, t"the swarm has no node {name}; its nodes are {names}", f"Correct {variable}")
     return node.id

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import is_job
 from ....module_utils.engine.services.storage import LocalData, local_data
 from ....module_utils.errors import Refused
@@ -59,7 +60,7 @@ class MoveScope:
             self._impact_of_stop(group).require_no_loss(ATTEMPTED, prefix=SITE_PREFIX)
 
     def _impact_of_stop(self, group: MoveGroup) -> Impact:
-        """The impact of stopping all tasks of a group's services, on whichever node."""
+        """Predict the impact of stopping all tasks of a group's services, on whichever node."""
         workloads = self.layout.swarm.workloads
         service_ids = {service["ID"] for service in workloads.services if service["Spec"]["Name"] in group.services}
         return impact_of(workloads, workloads.nodes, Event.DRAIN, service_ids=service_ids)
@@ -70,7 +71,9 @@ class MoveScope:
         is_named = move.source in request.nodes or any(service.name in request.services for service in move.services)
         is_meant = is_named or request.finishes_any
         if not is_meant or self.target not in ("", move.target) or move.target in request.nodes:
-            cause = f"the move of {move.names} from {name(move.source)} to {name(move.target)} has not finished"
+            cause = say.text(
+                t"the move of {move.names} from {name(move.source)} to {name(move.target)} has not finished"
+            )
             raise Refused(ATTEMPTED, cause, FINISH_MOVE)
 
     def _groups(self) -> list[MoveGroup]:
@@ -99,11 +102,13 @@ class MoveScope:
             if is_named or task.home in request.nodes:
                 require_with_data(layout, task)
             if not task.node and task.candidates and (is_named or set(task.candidates) & set(request.nodes)):
-                cause = f"{task.name} has no task, and data on {', '.join(map(layout.name, task.candidates))}"
+                cause = say.text(
+                    t"{task.name} has no task, and data on {say.join(', ', map(layout.name, task.candidates))}"
+                )
                 raise Refused(ATTEMPTED, cause, "Start it on the current copy, or remove the others")
 
     def require_any_data(self) -> None:
-        """Refuse named services of which none has data that could move."""
+        """Refuse the request if none of the named services has data that could move."""
         request = self._request
         if self.unfinished or request.nodes or request.minimum_moves or not request.services:
             return
@@ -122,13 +127,13 @@ class MoveScope:
         return sorted({name for later in self.groups[self.groups.index(group) + 1 :] for name in later.services})
 
     def left_out(self) -> list[str]:
-        """The services that the run of the unfinished move was to move next, and that this run does not move."""
+        """Return the services that the run of the unfinished move was to move next, and that this run does not move."""
         planned = {name for group in self.groups for name in group.services}
         queued = self.unfinished.queued if self.unfinished else []
         return [name for name in queued if name in self.layout.specs and name not in planned]
 
     def warnings(self) -> t.Iterator[str]:
-        """What stays behind, or is in doubt."""
+        """Warn about data that stays behind, starts empty, or has an older copy."""
         if self.unfinished and self.unfinished.returns:
             return
         moving = {name for group in self.groups for name in group.services} | self.layout.moved
@@ -148,7 +153,7 @@ class MoveScope:
             )
             is_data = not (item.is_expendable or item.is_network or item.obstacle == ANONYMOUS)
             if is_concerned and is_data and (item.node.id, item.data.source) not in moved:
-                yield f"{item} will stay there, because no replicated task uses it"
+                yield say.text(t"{item} will stay there, because no replicated task uses it")
 
     def _warnings_of(self, group: MoveGroup) -> t.Iterator[str]:
         layout = self.layout
@@ -157,7 +162,9 @@ class MoveScope:
             yield f"the anonymous volume of service {name} at {target} will start empty"
         for task in (layout.located[slot] for slot in group.slots if slot in layout.located):
             if task.status is Status.LEFT:
-                yield f"{layout.name(task.home)} has an older copy of the data of {task.name}. The one in use will move"
+                yield say.text(
+                    t"{layout.name(task.home)} has an older copy of the data of {task.name}. The one in use will move"
+                )
 
     def job_warnings(self) -> t.Iterator[str]:
         """Warn about services in a job mode that use the moved data.

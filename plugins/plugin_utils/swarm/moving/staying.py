@@ -32,7 +32,7 @@ class StayingPath:
 
 
 def staying_paths(layout: TaskLayout, group: MoveGroup, node_id: str) -> list[StayingPath]:
-    """The host paths that a group mounts, and that do not move with it.
+    """Return the host paths that a group mounts, and that do not move with it.
 
     Only a path at or below moved data comes along. One above it would be created, but without its other files.
     """
@@ -68,7 +68,7 @@ def missing_volume(layout: TaskLayout, group: MoveGroup, node_id: str) -> str:
 
 
 def _mounts(layout: TaskLayout, group: MoveGroup, node_id: str) -> t.Iterator[tuple[str, Json, LocalData, LocalData]]:
-    """Each mount whose data is not in the group: its service, its spec, and its data on the source and on this node."""
+    """Yield each mount that does not move: its service, its spec, and its data on the source and on this node."""
     for slot in group.slots:
         mounts = layout.swarm.services[slot.service].mounts
         for mount, old, new in zip(

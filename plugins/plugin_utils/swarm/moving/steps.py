@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role does for one move, whether it is new, continued or cancelled, and how the plan says so. Pure."""
+"""Plan and describe one move, whether it is new, continued or cancelled. Pure."""
 
 from __future__ import annotations
 
@@ -49,13 +49,13 @@ class MoveStep:
     cancels: bool
     #: Where the role enters the move. `abandon` starts no service, because the source or its data is gone.
     begins_with: t.Literal["copy", "place", "return", "clean", "abandon"]
-    stack_lines: list[str]
+    stack_lines: list[str]  #: clauses that say what to change in stack files
     discards_writes: bool  #: whether the user lets a cancellation go back behind what was written on the target
     lost: list[str]  #: data that the source no longer has
 
     @property
     def title(self) -> str:
-        return f"{self.move.names} from {self.source.name} to {self.target.name}"
+        return say.text(t"{self.move.names} from {self.source.name} to {self.target.name}")
 
 
 def step_of(
@@ -88,8 +88,8 @@ def step_of(
         return _way_back(layout, step)
     _require_answers(step, [target] if move.may_be_in_place else [source, target])
     if lost and not move.may_be_in_place:
-        remedy = f"Put it back. Or give the move up, so that you can restore the data: {CANCEL_MOVE}"
-        raise Refused(f"finish the move of {step.title}", f"{source.name} has lost {', '.join(lost)}", remedy)
+        remedy = say.text(t"Put it back. Or give the move up, so that you can restore the data: {CANCEL_MOVE}")
+        raise Refused(t"finish the move of {step.title}", t"{source.name} has lost {', '.join(lost)}", remedy)
     return dataclasses.replace(step, begins_with="place" if move.may_be_in_place else "copy")
 
 
@@ -118,42 +118,41 @@ def _require_target_dispensable(layout: TaskLayout, step: MoveStep) -> None:
     Once the services were started there, a task may have run well that Swarm has forgotten by now.
     """
     move = step.move
-    attempted = f"cancel the move of {step.title}"
+    attempted = say.text(t"cancel the move of {step.title}")
     services = [
         layout.swarm.services[service.name] for service in move.services if service.name in layout.swarm.services
     ]
     specs = {service.facts.id: service.spec for service in services}
     tasks = [task for service in services for task in service.facts.tasks]
     is_newer = move.phase is MovePhase.STARTED or move.has_served or may_have_written_to_target(move, specs, tasks)
-    cause = f"the current data is on {step.target.name}"
-    finish = f"To finish the move, run: {CONTINUE_MOVE}"
+    cause = say.text(t"the current data is on {step.target.name}")
+    finish = say.text(t"To finish the move, run: {CONTINUE_MOVE}")
     if step.source.is_removed or step.lost:
         if not step.target.is_removed and (step.source.is_removed or not step.discards_writes):
-            give_up = (
-                f". If the target has lost it too, run: {CANCEL_MOVE} -e move_data_discard_writes=true"
-                if step.lost
-                else ""
-            )
-            raise Refused(attempted, f"{cause}, and the source no longer has a copy", finish + give_up)
+            discard = say.playbook("move_data", {"move_data_cancel": "true", "move_data_discard_writes": "true"})
+            give_up = ". If the target has lost it too, run: " + discard if step.lost else ""
+            raise Refused(attempted, t"{cause}, and the source no longer has a copy", finish + give_up)
     elif is_newer and not step.discards_writes:
-        raise Refused(attempted, cause, DISCARD_WRITES if step.target.is_removed else f"{finish}. {DISCARD_WRITES}")
+        raise Refused(
+            attempted, cause, DISCARD_WRITES if step.target.is_removed else say.text(t"{finish}. {DISCARD_WRITES}")
+        )
 
 
 def _require_answers(step: MoveStep, ends: t.Iterable[End]) -> None:
     for end in ends:
         if end.answers:
             continue
-        remedy = (
-            "Bring that host back, and run again. If it is gone for good, remove its node: "
-            f"ansible-playbook quorate.swarm.remove_node {say.options({'remove_node_node': end.name})}. Then cancel the move: {CANCEL_MOVE}"
+        remedy = say.text(
+            t"Bring that host back, and run again. If it is gone for good, remove its node: "
+            t"{say.playbook('remove_node', {'remove_node_node': str(end.name)})}. Then cancel the move: {CANCEL_MOVE}"
         )
         if not step.move.has_stopped or (end is step.target and not step.move.may_be_in_place):
-            remedy = f"Bring that host back, and run again. Or cancel the move: {CANCEL_MOVE}"
-        raise Refused(f"finish the move of {step.title}", f"{end.name} does not answer", remedy)
+            remedy = say.text(t"Bring that host back, and run again. Or cancel the move: {CANCEL_MOVE}")
+        raise Refused(t"finish the move of {step.title}", t"{end.name} does not answer", remedy)
 
 
 def constraint_change(service: MovedService) -> str:
-    """A phrase such as "the constraint B instead of A"; empty if nothing changes."""
+    """Describe the change of placement, such as "the constraint B instead of A"; empty if nothing changes."""
     added = [constraint for constraint in service.constraints if constraint not in service.former_constraints]
     removed = [constraint for constraint in service.former_constraints if constraint not in service.constraints]
     if not added:
@@ -162,20 +161,23 @@ def constraint_change(service: MovedService) -> str:
 
 
 def _stack_line(service: MovedService, stack: str) -> str:
-    where = f"In the file of stack {stack}" if stack else "If you deploy it from a file"
+    where = f"in the file of stack {stack}" if stack else "if you deploy it from a file"
     key = f"services.{service.name.removeprefix(f'{stack}_')}.deploy.placement"
-    return f"{where}, put this under {key}, or the next deployment will undo the move: constraints: {json.dumps(service.constraints)}"
+    setting = say.literal(f"constraints: {json.dumps(service.constraints)}")
+    return say.text(t"{where}, put this under {key}, or the next deployment will undo the move: {setting}")
 
 
 def new_lines(step: MoveStep, choice: TargetChoice) -> t.Iterator[str]:
-    yield f"Will move {step.title}"
+    yield say.text(t"Will move {step.title}")
     for data, size in zip(step.move.data, choice.sizes, strict=False):
         renamed = f" as {data.target}" if data.target != data.source else ""
         if data.is_inner:
             yield f"  {data} will move{renamed} with the data around it"
         else:
-            yield f"  {data} ({size_text(size)}) will be copied{renamed}, and set aside on {step.source.name}"
-    yield from (f"  the present content of {data} on {step.target.name} will be set aside" for data in choice.replaced)
+            yield say.text(t"  {data} ({size_text(size)}) will be copied{renamed}, and set aside on {step.source.name}")
+    yield from (
+        say.text(t"  the present content of {data} on {step.target.name} will be set aside") for data in choice.replaced
+    )
     yield from _service_lines(step)
 
 
@@ -183,27 +185,25 @@ def hold_lines(step: MoveStep, before: Workloads) -> t.Iterator[str]:
     service_ids = {service.id for service in step.move.services if service.is_restarted}
     for effect in impact_of(before, [step.move.source], Event.RESTART, service_ids=service_ids).effects:
         if effect.fate is Fate.KEPT:
-            yield f"  service {effect.service} will be held on {step.source.name} during the copy"
+            yield say.text(t"  service {effect.service} will be held on {step.source.name} during the copy")
         elif effect.fate is Fate.LEAVES_DATA:
-            yield (
-                say.warning(
-                    f"service {effect.service} cannot be held on {step.source.name} during the copy "
-                    f"({effect.obstacle}). If that node fails, Swarm can start it without its data"
-                )
+            yield say.warning(
+                t"service {effect.service} cannot be held on {step.source.name} during the copy "
+                t"({effect.obstacle}). If that node fails, Swarm can start it without its data"
             )
 
 
 def _service_lines(step: MoveStep) -> t.Iterator[str]:
     for service in step.move.services:
         if service.activity is Activity.FINISHED:
-            yield (
-                say.text(
-                    t"  job {service.name} has finished, and will be scaled to 0, because a new constraint would run it again. "
-                    t"To run it on {step.target.name} instead, add {say.options({'swarm_rerun_jobs': service.name})}"
-                )
+            yield say.text(
+                t"  job {service.name} has finished, and will be scaled to 0, because a new constraint would run it again. "
+                t"To run it on {step.target.name} instead, add {say.options({'swarm_rerun_jobs': service.name})}"
             )
         elif service.activity is Activity.RESTING:
-            yield f"  job {service.name} will run on {step.target.name} right after the move, and will not be waited for"
+            yield say.text(
+                t"  job {service.name} will run on {step.target.name} right after the move, and will not be waited for"
+            )
         elif service.activity in (Activity.FAILING, Activity.NEVER_STARTED):
             yield f"  service {service.name} does not work ({service.activity.value}), and will not be waited for"
         if (
@@ -222,17 +222,17 @@ def unfinished_lines(step: MoveStep) -> t.Iterator[str]:
     source = step.source.name
     target = step.target.name
     if step.begins_with == "clean":
-        yield f"Will remove the temporary files of the move of {step.title}, which has ended"
+        yield say.text(t"Will remove the temporary files of the move of {step.title}, which has ended")
     elif step.begins_with == "abandon":
         fate = f"has lost {', '.join(step.lost)}" if step.lost else "has left the swarm"
-        yield f"Will give up the move of {step.title}, whose source {fate}. The services will stay stopped"
+        yield say.text(t"Will give up the move of {step.title}, whose source {fate}. The services will stay stopped")
     elif step.begins_with != "return":
-        yield f"Will continue the move of {step.title} (phase: {move.phase.value})"
+        yield say.text(t"Will continue the move of {step.title} (phase: {move.phase.value})")
         yield from _service_lines(step)
     elif not move.has_stopped:
         copy = "remove the partial copy" if step.source.answers else "set the partial copy aside"
-        yield f"Will cancel the move of {step.title}, and {copy}. No service will stop"
+        yield say.text(t"Will cancel the move of {step.title}, and {copy}. No service will stop")
     else:
-        yield f"Will take back the move of {step.title}, and start the services on the data of {source}"
+        yield say.text(t"Will take back the move of {step.title}, and start the services on the data of {source}")
         if move.phase is MovePhase.STARTED or (move.may_be_in_place and step.discards_writes):
-            yield say.warning(f"they may have accepted writes on {target}, which the data of {source} lacks")
+            yield say.warning(t"they may have accepted writes on {target}, which the data of {source} lacks")

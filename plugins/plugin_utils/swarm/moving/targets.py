@@ -13,7 +13,7 @@ import typing as t
 from ....module_utils import say
 from ....module_utils.encoding import Json
 from ....module_utils.engine.model import Task, reservations_of
-from ....module_utils.engine.services.placement import constraints_of, most_per_node, qualifies
+from ....module_utils.engine.services.placement import constraints_of, most_per_node, qualifies, reserved_ports
 from ....module_utils.engine.services.storage import LocalData, paths_overlap
 from ....module_utils.errors import Refused
 from ....module_utils.host.id_ranges import id_range_of, range_problem
@@ -71,7 +71,7 @@ def source_inquiries(scope: MoveScope) -> dict[str, Inquiry]:
 
 
 def lost_data(scope: MoveScope, sources: Inspections) -> list[str]:
-    """What the source of the unfinished move is known to have lost."""
+    """Return the volumes and paths that the source of the unfinished move is known to have lost."""
     host = scope.layout.swarm.hosts.get(scope.unfinished.source, "") if scope.unfinished else ""
     result = sources[host].value if host in sources else None
     return result.lost if result else []
@@ -108,7 +108,7 @@ class Targets:
         return found
 
     def choose(self, group: MoveGroup, inspections: Inspections, move_id: str) -> TargetChoice:
-        """Take the node with no data in the way, then the fewest tasks, then the most room. Raises Refused."""
+        """Choose a group's target: a node with no data in the way, then the fewest tasks, then the most room. Raises Refused."""
         tasks = self._layout.workloads().tasks
         obstacles = {
             key: self._rule_against(group, key)
@@ -150,7 +150,7 @@ class Targets:
         own = {self._swarm.services[name].facts.id for name in group.services}
         for data, found in zip(group.data, self._originals(group), strict=False):
             if found.problem:
-                raise Refused(group.attempted, f"{host}: {found.problem}")
+                raise Refused(group.attempted, t"{host}: {found.problem}")
             if not found.exists:
                 raise Refused(group.attempted, f"{host} lacks its {data}", "Start the service on its data first")
             if others := sorted(name for name, service in found.users.items() if service not in own):
@@ -165,9 +165,8 @@ class Targets:
         if len(self._places) == 1:
             return Refused(group.attempted, "the swarm has no other node", "Add one with quorate.swarm.bootstrap")
         if not obstacles:
-            return Refused(
-                group.attempted, "data leaves every node", "Add a node, or choose one: add -e move_data_target=NODE"
-            )
+            remedy = t"Add a node, or choose one: add {say.options({'move_data_target': 'NODE'})}"
+            return Refused(group.attempted, "data leaves every node", remedy)
         reasons = [say.text(t"{self._layout.name(key)}: {text.rstrip('.')}") for key, text in obstacles.items()]
         more = f". {len(reasons) - _MOST_NODES} more nodes are not shown" if len(reasons) > _MOST_NODES else ""
         return Refused(group.attempted, t"no node can take it. {say.join('. ', reasons[:_MOST_NODES])}{more}")
@@ -193,8 +192,8 @@ class Targets:
             if not qualifies(place, with_constraints(spec, [])["TaskTemplate"]):
                 return f"it lacks the platform or a plugin of service {name}"
         if not self._scope.target and not place.has(_ARCHITECTURE, architecture):
-            option = say.options({"move_data_target": self._layout.name(node_id)})
-            return f"the data was written on {architecture}. If it is portable, add {option}"
+            option = say.options({"move_data_target": self._swarm.hosts[node_id]})
+            return say.text(t"the data was written on {architecture}. If it is portable, add {option}")
         return missing_volume(self._layout, group, node_id)
 
     def _crowding(self, group: MoveGroup, node_id: str, tasks: t.Iterable[Task]) -> str:
@@ -205,7 +204,7 @@ class Targets:
         memory = memory - sum(task.memory for task in here)
         present = collections.Counter(task.service_id for task in here)
         specs = (service["Spec"] for service in self._swarm.workloads.services if present[service["ID"]])
-        ports = {port for spec in specs for port in _host_ports(spec)}
+        ports = {port for spec in specs for port in reserved_ports(spec)}
         for slot in group.slots:
             if not layout.is_started_by_move(slot.service):
                 continue
@@ -215,7 +214,7 @@ class Targets:
             cpus = cpus - needed[0]
             memory = memory - needed[1]
             present[key] += 1
-            if present[key] > most_per_node(spec) or ports & _host_ports(spec):
+            if present[key] > most_per_node(spec) or ports & reserved_ports(spec):
                 return f"a limit of replicas or a published port keeps service {slot.service} off it"
             if any(needed) and min(cpus, memory) < 0:
                 return f"it lacks the CPUs or the memory that service {slot.service} reserves"
@@ -268,7 +267,9 @@ class Targets:
         if any(paths_overlap(found.path, path) for path in self._paths[node_id]):
             return f"another move of this run brings data to {found.path}"
         if found.has_content and self._scope.options.existing != "set_aside":
-            return f"it already has data in {data}. To set that aside, add -e move_data_existing=set_aside"
+            return say.text(
+                t"it already has data in {data}. To set that aside, add {say.options({'move_data_existing': 'set_aside'})}"
+            )
         return found.problem
 
     # -- a group on a node -----------------------------------------------------------------------------------------
@@ -318,14 +319,8 @@ class Targets:
         )
 
 
-def _host_ports(spec: Json) -> set[tuple[int, str]]:
-    ports = (spec.get("EndpointSpec") or {}).get("Ports") or ()
-    fixed = (port for port in ports if port.get("PublishMode") == "host" and port.get("PublishedPort"))
-    return {(port["PublishedPort"], port.get("Protocol") or "tcp") for port in fixed}
-
-
 def _nesting(found: t.Sequence[InspectedData]) -> list[tuple[int, str]]:
-    """For each volume or path, the index of the outermost item that contains it, and its path in that item.
+    """Return for each volume or path the index of the outermost item that contains it, and its path in that item.
 
     Among equal paths, a volume is outermost.
     """
@@ -338,7 +333,7 @@ def _nesting(found: t.Sequence[InspectedData]) -> list[tuple[int, str]]:
 
 
 def _needs(originals: t.Sequence[InspectedData], arrivals: t.Sequence[InspectedData]) -> t.Counter[int]:
-    """The bytes still to be copied to each disk of a target."""
+    """Count the bytes still to be copied to each disk of a target."""
     needs: t.Counter[int] = collections.Counter()
     for number in {outer for outer, dummy in _nesting(originals)}:
         needs[arrivals[number].disk] += max(0, originals[number].size - arrivals[number].size)

@@ -9,7 +9,7 @@ LOOPBACK = "127.0.0.1"
 
 
 def split_address(address: str) -> tuple[str, int]:
-    """Host and port of `ip:port`, `[ip6]:port` or a bare address; the port is 2377 when there is none."""
+    """Return the host and port of `ip:port`, `[ip6]:port` or a bare address; the port is 2377 when there is none."""
     host, dummy, port = address.rpartition(":")
     if host.endswith("]") or (host and ":" not in host):
         return host.strip("[]"), int(port)

@@ -12,9 +12,12 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule, env_fallback
 from ansible.module_utils.errors import AnsibleFallbackNotFound
 
+from . import say
+from .message_json import pack
+
 
 def in_cert_path(name: str) -> str:
-    """A file in the folder of the docker command's certificates, as a fallback for an option."""
+    """Return a file in the folder of the docker command's certificates, as a fallback for an option."""
     if not os.environ.get("DOCKER_CERT_PATH"):
         raise AnsibleFallbackNotFound
     return os.path.join(os.environ["DOCKER_CERT_PATH"], name)
@@ -105,5 +108,6 @@ def checked_arguments(module: AnsibleModule) -> dict[str, t.Any]:
         elif name == "service_name" and not re.match(r"[A-Za-z0-9_][A-Za-z0-9:_.@\\-]*\Z", value):
             problem = "is not a valid service name; use letters, digits, and : _ . @ - between them"
         if problem:  # the value of a text is not in it: that may be a secret
-            module.fail_json(msg=f"{name} {problem}")
+            option = say.option(name) if "_" in name else name  # a role's `timeout` or `directory` is another option
+            module.fail_json(**pack({"msg": option + f" {problem}"}))
     return module.params

@@ -10,6 +10,7 @@ import typing as t
 
 from . import say
 from .message import Kind, Message
+from .redaction import one_line
 
 
 class SwarmError(Exception):
@@ -160,7 +161,7 @@ ELECTION_ERRORS = (Unsettled, QuorumLost)
 
 def error_from_answer(*, attempted: str, status: int, message: str) -> SwarmError:
     """Classify an Engine API error by its message."""
-    text = " ".join(message.split())
+    text = one_line(message)
     for kind, pattern in _PATTERNS.items():
         if re.search(pattern, text.lower()):
             return kind(attempted, status=status, message=text)

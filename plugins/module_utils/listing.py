@@ -18,7 +18,7 @@ def abridged(items: t.Iterable[str], most: int = 5, separator: str = ", ") -> st
 
 
 def counted(number: int, noun: str) -> str:
-    """A number with a noun whose plural is regular."""
+    """Format a number with a noun whose plural is regular."""
     return f"{number} {noun}{'' if number == 1 else 's'}"
 
 

@@ -11,7 +11,7 @@ import typing as t
 
 from ansible.module_utils.secrets import register_secret
 
-from . import quick_start
+from . import quick_start, say
 from .ansible_internals import ParsingModule
 from .argspec import checked_arguments
 from .encoding import encode
@@ -150,7 +150,7 @@ def run(work: t.Callable[[Host], object], arguments: dict[str, t.Any], **rules: 
     except OSError as error:
         remedy = "Check the path, its permissions and the free space, and run again"
         end = module.fail_json
-        failure_fields = failure(SwarmError("complete the operation on this host", str(error), remedy))
+        failure_fields = failure(SwarmError("complete the operation on this host", say.quoted(error), remedy))
     if not module.diff_mode:
         host.known.pop("diff", None)
     end(**pack(encode({**failure_fields, **host.known})))

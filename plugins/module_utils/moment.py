@@ -24,7 +24,7 @@ def moment(text: str) -> float:
 
 
 def days_since(text: str, now: float | None = None) -> float:
-    """The days since a timestamp. Raises ValueError for any other format.
+    """Return the days since a timestamp. Raises ValueError for any other format.
 
     Args:
         text: The time.
@@ -70,7 +70,7 @@ def _whole_seconds(whole: str, zone: str) -> int:
 
 
 def seconds_of(timestamp: str) -> float:
-    """Like nanoseconds_of(), but in seconds, and 0 if the timestamp is invalid."""
+    """Convert an RFC 3339 timestamp to Unix time in seconds; 0 if it is invalid."""
     try:
         return nanoseconds_of(timestamp) / 10**9
     except ValueError:
@@ -78,7 +78,7 @@ def seconds_of(timestamp: str) -> float:
 
 
 def age_text(seconds: float) -> str:
-    """An age in its largest unit that gives at least 2."""
+    """Format an age in its largest unit that gives at least 2."""
     for unit, length in (("days", 86400), ("hours", 3600), ("minutes", 60)):
         if seconds >= 2 * length:
             return f"{int(seconds // length)} {unit}"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prepare a message of the engine for a report."""
+"""Remove secrets and line breaks from the error of another program, before it is quoted."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ import re
 import typing as t
 
 _MASK = "********"
-_LONGEST = 600
 #: Shorter values, such as `true` or `node`, occur in messages by chance.
 _SHORTEST_VALUE = 8
 _CREDENTIALS = re.compile(
@@ -24,12 +23,16 @@ _CREDENTIALS = re.compile(
 
 
 def redacted(message: str, values: t.Iterable[str] = ()) -> str:
-    """Return a message as one short line, without credentials and without the given secret values.
+    """Return a message as one line, without credentials and without the given secret values.
 
     The engine quotes mount options, URLs and environment variables in its errors.
     """
     for value in sorted(values, key=len, reverse=True):
         if len(value) >= _SHORTEST_VALUE:
             message = message.replace(value, _MASK)
-    line = _CREDENTIALS.sub(lambda found: found[found.lastgroup or 0] + _MASK, " ".join(message.split()))
-    return line if len(line) <= _LONGEST else f"{line[:_LONGEST]}..."
+    return _CREDENTIALS.sub(lambda found: found[found.lastgroup or 0] + _MASK, one_line(message))
+
+
+def one_line(message: str) -> str:
+    """Replace each line break or tab, with the blanks around it, by one blank. Other blanks stay."""
+    return " ".join(filter(None, (piece.strip() for piece in re.split(r"[^\S ]", message))))

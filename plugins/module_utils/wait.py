@@ -11,6 +11,7 @@ import typing as t
 
 from . import say
 from .errors import SwarmError, TimedOut
+from .message import Message
 
 Seen = t.TypeVar("Seen")
 
@@ -47,7 +48,7 @@ def wait_for(
             seen = probe()
             if done(seen):
                 return seen
-            last = f"last observed state: {seen!r}"
+            last = "last observed state: " + (say.text("'{}'", seen) if isinstance(seen, Message) else repr(seen))
         except tolerate as error:
             last = str(error)
         if clock() >= end:
@@ -63,7 +64,7 @@ def watch(
     timeout: float,
     tolerate: tuple[type[SwarmError], ...] = (),
 ) -> Seen:
-    """Like wait_for(), but on a timeout return the last answer, or `first` if there was none."""
+    """Probe until the answer is the awaited one. On a timeout return the last answer, or `first` if there was none."""
     seen = [first]
 
     def look() -> Seen:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import os
 import typing as t
 
+from .. import say
 from ..errors import MissingLibrary, Refused, Unreachable
 from ..file_names import DOCKER_STATE, RAFT
 from ..host.activation import would_start_engine
@@ -21,7 +22,7 @@ from ..host.runner import Runner
 
 
 class ActivationGuard:
-    """Called before each new connection to the engine. `params` are the options of the module."""
+    """Prevents a connection that would start the engine on a damaged state. `params` are the options of the module."""
 
     def __init__(self, run: Runner, params: t.Mapping[str, t.Any]) -> None:
         self._run = run
@@ -35,10 +36,12 @@ class ActivationGuard:
             return
         self._objection = self._objection or self._find_objection()  # verifying a large raft store takes seconds
         if self._objection:
+            socket = f"{self._service}.socket"
+            stop = say.command("systemctl stop {}", socket)
             raise Unreachable(
                 attempted,
-                f"the engine is stopped, and was not started through {self._service}.socket because {self._objection}",
-                f"Run 'systemctl stop {self._service}.socket' so that nothing else starts it, then quorate.swarm.health",
+                say.text("the engine is stopped, and was not started through {} because {}", socket, self._objection),
+                say.text("Run '{}' so that nothing else starts it, then quorate.swarm.health", stop),
             )
 
     def _find_objection(self) -> str:
@@ -50,9 +53,9 @@ class ActivationGuard:
         except (FileNotFoundError, NotADirectoryError):
             return ""
         except Refused as error:
-            return f"its state directory was not found ({error.cause})"
+            return say.text("its state directory was not found ({})", error.cause)
         except OSError as error:
-            return f"its state directory cannot be checked ({error.strerror})"
+            return say.text("its state directory cannot be checked ({})", say.quoted(error.strerror))
         if DOCKER_STATE not in names:  # the engine does not touch the directory
             return ""
         facts = read_state(directory)
@@ -60,5 +63,5 @@ class ActivationGuard:
             return ""  # a join that never succeeded leaves nothing to lose
         for problem in facts.problems:
             if not isinstance(problem, MissingLibrary):
-                return f"of a problem with {problem.details.get('path') or directory}: {problem.cause}"
+                return say.text("of a problem with {}: {}", problem.details.get("path") or directory, problem.cause)
         return ""

@@ -17,7 +17,7 @@ _SWARM_ID_LENGTH = 25
 
 
 def attached_containers(engine: Engine) -> list[AttachedContainer]:
-    """The standalone containers that run on a swarm network, or that the engine could not restart without one."""
+    """Return the standalone containers that run on a swarm network, or that the engine could not restart without one."""
     found = []
     for listed in engine.containers():
         if "com.docker.swarm.task.id" in (listed.get("Labels") or {}):

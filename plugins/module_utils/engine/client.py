@@ -17,16 +17,9 @@ import time
 import typing as t
 import urllib.parse
 
+from .. import say
 from ..encoding import Json
-from ..errors import (
-    EngineError,
-    OutOfSequence,
-    PermissionDenied,
-    SwarmError,
-    Unreachable,
-    Unsettled,
-    error_from_answer,
-)
+from ..errors import EngineError, OutOfSequence, PermissionDenied, SwarmError, Unreachable, Unsettled, error_from_answer
 from ..host.software.requirements import missing_requirement
 from . import tls as engine_tls
 from .model import AUTOLOCK_NOTE, Cluster, LocalState, Node, Task, inventory_of, parse_nodes
@@ -85,7 +78,7 @@ def _decoded(content: bytes) -> t.Any:
 
 
 def _causes(error: BaseException) -> t.Iterator[BaseException]:
-    """An error and, where the SDK has only wrapped it, the original."""
+    """Yield an error and, where the SDK has only wrapped it, the original."""
     yield error
     original = error.__cause__ or error.__context__
     if original is not None and isinstance(error, docker.errors.DockerException):
@@ -200,13 +193,14 @@ class Engine:
         return self._client
 
     def _connection_error(self, attempted: str, error: Exception) -> SwarmError:
-        text = str(error)
+        text = say.quoted(error)
         if "Permission denied" in text or "PermissionError" in text:
             remedy = "Run the task with become, or join the docker group"
             return PermissionDenied(attempted, f"this user has no permission to access {self.base_url}", remedy)
         if "SSLError" in text:
             remedy = "Correct ca_path, client_cert and client_key, or the address in docker_host"
-            return Unreachable(attempted, f"the TLS connection to {self.base_url} failed ({text})", remedy, tls=True)
+            cause = say.text("the TLS connection to {} failed ({})", self.base_url, text)
+            return Unreachable(attempted, cause, remedy, tls=True)
         hangs = isinstance(error, requests.exceptions.Timeout) or "timed out" in text.lower()
         if hangs and "connect timeout" not in text.lower():  # a host that is off hangs too, but does not even connect
             return Unsettled(
@@ -216,15 +210,17 @@ class Engine:
             )
         if not _is_socket_error(error):
             return self._client_error(attempted, error)
-        remedy = "Start it (systemctl start docker) or correct docker_host"
-        return Unreachable(attempted, f"no engine answers at {self.base_url} ({text})", remedy)
+        remedy = say.text("Start it ({}) or correct docker_host", say.command("systemctl start docker"))
+        return Unreachable(attempted, say.text("no engine answers at {} ({})", self.base_url, text), remedy)
 
     def _client_error(self, attempted: str, error: Exception) -> SwarmError:
-        """Explain a failure that says nothing about whether the engine runs."""
+        """Build the error for a failure of the Docker SDK itself, which does not tell whether the engine runs."""
         if "http+docker" in str(error) or any(isinstance(cause, _INCOMPATIBLE) for cause in _causes(error)):
-            problem = f"cannot use {self.base_url} with the installed requests and urllib3 ({error})"
+            problem = say.text(
+                "cannot use {} with the installed requests and urllib3 ({})", self.base_url, say.quoted(error)
+            )
             return missing_requirement(attempted, "docker", problem)
-        cause = f"the Docker SDK for Python cannot use {self.base_url} ({error})"
+        cause = say.text("the Docker SDK for Python cannot use {} ({})", self.base_url, say.quoted(error))
         return EngineError(attempted, cause, "Check docker_host, api_version and the TLS options")
 
     def call(
@@ -286,7 +282,7 @@ class Engine:
         return self.call("GET", path, attempted=f"read {what}", **options)
 
     def version(self) -> Json:
-        """GET /version. Works in every swarm state."""
+        """Read the engine's version (GET /version). Works in every swarm state."""
         return self._read("/version", "the engine's version", timeout=QUICK)
 
     def answers(self) -> bool:
@@ -297,58 +293,58 @@ class Engine:
             return False
 
     def info(self, *, timeout: float = QUICK) -> Json:
-        """GET /info. Hangs up to 20 s during an election and when the quorum was just lost."""
+        """Read the engine's state (GET /info). Hangs up to 20 s during an election and when the quorum was just lost."""
         return self._read("/info", "the engine's state", timeout=timeout)
 
     def local_state(self, *, timeout: float = QUICK) -> LocalState:
         return LocalState.from_info(self.info(timeout=timeout))
 
     def root_dir(self) -> str | None:
-        """The engine's data root, or None when it is down or hangs."""
+        """Return the engine's data root, or None when it is down or hangs."""
         try:
             return self.info().get("DockerRootDir")
         except (Unreachable, Unsettled):
             return None
 
     def node_objects(self, *, timeout: float | None = None) -> list[Json]:
-        """GET /nodes, as complete API objects."""
+        """List the nodes as complete API objects (GET /nodes)."""
         return self._read("/nodes", "the node list of the swarm", timeout=timeout)
 
     def nodes(self, *, timeout: float | None = None) -> list[Node]:
         return parse_nodes(self.node_objects(timeout=timeout))
 
     def swarm(self) -> Json:
-        """GET /swarm. Holds the join tokens: never return it as it is."""
+        """Read the cluster object (GET /swarm). It holds the join tokens: never return it as it is."""
         return self._read("/swarm", "the cluster object of the swarm")
 
     def cluster(self) -> Cluster:
         return Cluster.from_api(self.swarm())
 
     def services(self) -> list[Json]:
-        """All services. Plugin services, which the engine lists only on request, have no `ContainerSpec`."""
+        """Return all services. Plugin services, which the engine lists only on request, have no `ContainerSpec`."""
         params = {"status": "true", "filters": json.dumps({"runtime": ["container", "plugin"]})}
         return self._read("/services", "the services", params=params)
 
     def service(self, service_id: str) -> Json:
-        """GET /services/ID. It has no ServiceStatus; the list has."""
+        """Read one service (GET /services/ID). It has no ServiceStatus; the list has."""
         return self._read(f"/services/{service_id}", f"service {service_id}")
 
     def tasks(self, *, service_id: str | None = None) -> list[Task]:
-        """The tasks of all services, or of one, including the task history."""
+        """Return the tasks of all services, or of one, including the task history."""
         params = {} if service_id is None else {"filters": json.dumps({"service": [service_id]})}
         return [Task.from_api(task) for task in self._read("/tasks", "the tasks of the swarm", params=params)]
 
     def overlay_networks(self) -> list[Json]:
-        """The overlay networks that exist on this host; on a manager, all overlay networks of the swarm."""
+        """Return the overlay networks that exist on this host; on a manager, all overlay networks of the swarm."""
         params = {"filters": json.dumps({"driver": ["overlay"]})}
         return list(self.call("GET", "/networks", attempted="read the overlay networks", params=params, timeout=QUICK))
 
     def containers(self) -> list[Json]:
-        """All containers of this host, including stopped ones."""
+        """Return all containers of this host, including stopped ones."""
         return self._read("/containers/json", "the containers", params={"all": "true"})
 
     def plain_containers(self) -> list[str]:
-        """Names of the running standalone containers, which Swarm does not reschedule."""
+        """Return the names of the running standalone containers, which Swarm does not reschedule."""
         return sorted(
             container["Names"][0].lstrip("/")
             for container in self._read("/containers/json", "the containers")
@@ -356,12 +352,12 @@ class Engine:
         )
 
     def container_events(self) -> list[Json]:
-        """The container events among the last 256 events, which is all that the engine keeps."""
+        """Return the container events among the last 256 events, which is all that the engine keeps."""
         params = {"since": "0", "until": str(int(time.time()) + 1), "filters": '{"type":["container"]}'}
         return self._read("/events", "the events of containers", params=params, keep=as_list)
 
     def networks(self) -> list[Json]:
-        """The networks of the swarm and of this host. Only on a manager with a leader.
+        """Return the networks of the swarm and of this host. Only on a manager with a leader.
 
         When the swarm does not answer, GET /networks hides the error and lists only the networks that exist on this host
         (moby router/network/network_routes.go). So they are listed before and after a call that does report such errors.
@@ -373,7 +369,7 @@ class Engine:
         return max(again, listed, key=lambda networks: sum(network.get("Scope") == "swarm" for network in networks))
 
     def ingress_network(self) -> Json:
-        """The ingress network with its gossip peers, as this node sees it. Empty if there is none."""
+        """Return the ingress network with its gossip peers, as this node sees it. Empty if there is none."""
         params = {"filters": json.dumps({"driver": ["overlay"]})}
         for network in self._read("/networks", "the overlay networks", params=params, timeout=QUICK):
             if network.get("Ingress"):
@@ -381,7 +377,7 @@ class Engine:
         return {}
 
     def swarm_network(self, name: str) -> str:
-        """The ID of a swarm network. Also finds predefined networks, which are not listed."""
+        """Return the ID of a swarm network. Also finds predefined networks, which are not listed."""
         return str(self._read(f"/networks/{name}", f"the network {name} of the swarm", params={"scope": "swarm"})["Id"])
 
     def distribution(self, image: str) -> Json:
@@ -392,9 +388,9 @@ class Engine:
             login = docker.auth.get_config_header(client, docker.auth.resolve_repository_name(image)[0])
         except ValueError:  # it may quote the login
             cause = "a login in the docker command's config.json is malformed"
-            raise EngineError(attempted, cause, "Remove that entry, and run docker login") from None
+            raise EngineError(attempted, cause, "Remove that entry, and run " + say.command("docker login")) from None
         except docker.errors.DockerException as error:
-            raise EngineError(attempted, str(error), "Check the name of the image, and docker login") from error
+            raise EngineError(attempted, say.quoted(error), "Check the name of the image, and docker login") from error
         headers = {"X-Registry-Auth": login} if login else None
         path = f"/distribution/{urllib.parse.quote(image, safe='/:@')}/json"
         return dict(self.call("GET", path, attempted=attempted, headers=headers, timeout=PATIENT))
@@ -403,11 +399,11 @@ class Engine:
         return self._read("/secrets", "the names of the secrets")
 
     def configs(self) -> list[Json]:
-        """The configs without their data."""
+        """Return the configs without their data."""
         return self._read("/configs", "the names of the configs", keep=without_data)
 
     def inventory(self) -> dict[str, list[Json]]:
-        """The objects of the swarm in manifest format. Requires a manager with a leader."""
+        """Return the objects of the swarm in manifest format. Requires a manager with a leader."""
         return inventory_of(
             self.nodes(),
             services=self.services(),
@@ -417,13 +413,13 @@ class Engine:
         )
 
     def unlock_key(self) -> str:
-        """GET /swarm/unlockkey: the current key, or an empty string when autolock is off. A secret."""
+        """Read the current unlock key, which is a secret. Empty when autolock is off."""
         return self._read("/swarm/unlockkey", "the unlock key")["UnlockKey"]
 
     # -- actions -------------------------------------------------------------------------------------------------
 
     def unlock(self, key: str, *, timeout: float = PATIENT) -> None:
-        """POST /swarm/unlock.
+        """Unlock this manager (POST /swarm/unlock).
 
         Without quorum the request never returns although the node is unlocked at once, and the hung request blocks
         the engine's swarm calls (docs/development/swarm_behaviour.md, Unlock): judge by local_state afterwards, not by this call.
@@ -431,12 +427,12 @@ class Engine:
         self.call("POST", "/swarm/unlock", attempted="unlock this manager", body={"UnlockKey": key}, timeout=timeout)
 
     def init(self, addresses: Json, *, autolock: bool = False) -> None:
-        """POST /swarm/init, with `AdvertiseAddr`, `ListenAddr` and `DataPathAddr`."""
+        """Create a swarm (POST /swarm/init), with `AdvertiseAddr`, `ListenAddr` and `DataPathAddr`."""
         body = {**addresses, "Spec": {"EncryptionConfig": {"AutoLockManagers": autolock}}}
         self.call("POST", "/swarm/init", attempted="create a swarm", body=body, timeout=LONG)
 
     def force_new_cluster(self, addresses: Json, *, autolock: bool, force_rotate: int) -> None:
-        """POST /swarm/init with ForceNewCluster.
+        """Force a new cluster on this manager (POST /swarm/init with ForceNewCluster).
 
         The engine keeps the swarm's spec, except for autolock and the CA rotation counter, which it takes from the request
         (moby daemon/cluster/convert/swarm.go). Any counter but the stored one starts a root CA rotation.
@@ -449,7 +445,7 @@ class Engine:
         self.call("POST", "/swarm/init", attempted="force a new cluster on this manager", body=body, timeout=LONG)
 
     def join(self, addresses: Json, *, token: str, remote_addresses: t.Sequence[str]) -> None:
-        """POST /swarm/join. The engine answers after 20 s at the latest, and goes on joining."""
+        """Join a swarm (POST /swarm/join). The engine answers after 20 s at the latest, and goes on joining."""
         body = {"JoinToken": token, "RemoteAddrs": list(remote_addresses), **addresses}
         self.call("POST", "/swarm/join", attempted="join the swarm", body=body, timeout=60)
 

@@ -11,6 +11,7 @@ import re
 import time
 import typing as t
 
+from .. import say
 from ..address import host_of
 from ..encoding import Json
 from ..moment import seconds_of
@@ -134,7 +135,7 @@ class Node:
     @property
     def name(self) -> str:
         """Host name and ID, for messages: host names need not be unique."""
-        return f"{self.hostname} ({self.id})" if self.hostname else self.id
+        return say.node(self.hostname, self.id) if self.hostname else self.id
 
     @property
     def is_reachable(self) -> bool:
@@ -157,7 +158,7 @@ class Node:
 
     @property
     def seat(self) -> str:
-        """What has at most one vote: the raft address, or the node ID if the address is missing or a placeholder."""
+        """The key by which votes are counted: the raft address, or the node ID if that is missing or a placeholder."""
         address = self.manager.address if self.manager else ""
         return self.id if host_of(address) in ("", "0.0.0.0", "::") else address
 
@@ -233,11 +234,11 @@ class Task:
 
     @property
     def position(self) -> tuple[str, int | str]:
-        """What a task shares with its replacements: its service, and its slot or, in a global service, its node."""
+        """The key that a task shares with its replacements: its service, and its slot or, in a global service, its node."""
         return self.service_id, self.slot if self.slot or self.is_job else self.node_id  # a job has a slot 0
 
     def position_in(self, spec: Json) -> tuple[str, int | str]:
-        """Like `position`, but also correct for a global job.
+        """Return the service and the slot or node of this task, like `position`, but correctly for a global job too.
 
         Only the service spec distinguishes its tasks from the first task of a replicated job.
         """

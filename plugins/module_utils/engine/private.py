@@ -17,6 +17,7 @@ import subprocess
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import DaemonFailed, MissingLibrary, Refused
 from .client import Engine
 
@@ -193,11 +194,8 @@ class PrivateEngine:
             self._process.wait()
         shutil.rmtree(self._folder, ignore_errors=True)
         if self._folder.exists():
-            raise DaemonFailed(
-                "remove the directory of the test restore",
-                f"{self._folder} still exists",
-                "Remove it manually: it contains keys",
-            )
+            remedy = "Remove it manually: it contains keys"
+            raise DaemonFailed("remove the directory of the test restore", f"{self._folder} still exists", remedy)
 
     def start(self) -> None:
         """Start the engine, killing a running instance first. Does not wait for its API."""
@@ -216,9 +214,8 @@ class PrivateEngine:
         if (self._folder / "ended").exists():
             lines = (self._folder / "log").read_text(errors="replace").splitlines()
             relevant = [line for line in lines if "level=warn" not in line] or ["no output"]
-            raise DaemonFailed(
-                "run a private engine", f"it exited: {relevant[-1][-500:]}", "Fix the cause, or use another host"
-            )
+            cause = "it exited: " + say.quoted(relevant[-1])
+            raise DaemonFailed("run a private engine", cause, "Fix the cause, or use another host")
 
 
 def require_programs() -> None:
@@ -233,5 +230,5 @@ def require_programs() -> None:
         raise Refused(attempted, "root privileges are required", "Run the task with become")
     missing = [program for program in _PROGRAMS if shutil.which(program, path=_PATH) is None]
     if missing:
-        remedy = "; ".join(dict.fromkeys(_PROGRAMS[program] for program in missing))
-        raise MissingLibrary(attempted, f"these programs are missing: {', '.join(missing)}", remedy.capitalize())
+        remedy = say.capitalized("; ".join(dict.fromkeys(_PROGRAMS[program] for program in missing)))
+        raise MissingLibrary(attempted, f"these programs are missing: {', '.join(missing)}", remedy)

@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from .. import say
 from ..address import host_of
 from ..errors import Refused
 from ..host.network.own_addresses import OwnAddresses
@@ -29,17 +30,17 @@ Reasons = t.Iterator[Reason]
 
 
 def majority(managers: int) -> int:
-    """The least number of managers that must reach one another: N // 2 + 1 (Docker docs, Raft consensus)."""
+    """Return the least number of managers that must reach one another: N // 2 + 1 (Docker docs, Raft consensus)."""
     return managers // 2 + 1
 
 
 def fault_tolerance(managers: int) -> int:
-    """How many of N managers may fail at once: (N - 1) // 2 (Docker docs, Administer and maintain a swarm)."""
+    """Count how many of N managers may fail at once: (N - 1) // 2 (Docker docs, Administer and maintain a swarm)."""
     return max(0, (managers - 1) // 2)
 
 
 def managers_of(nodes: t.Iterable[Node]) -> list[Node]:
-    """The nodes that are members of the quorum.
+    """Return the nodes that are members of the quorum.
 
     A node that is a manager by its role but has no manager status is no member: after force-new-cluster the lost
     managers look like this (docs/development/swarm_behaviour.md, Forced new cluster).
@@ -48,12 +49,12 @@ def managers_of(nodes: t.Iterable[Node]) -> list[Node]:
 
 
 def reachable_of(nodes: t.Iterable[Node]) -> list[Node]:
-    """The members of the quorum that the leader reaches."""
+    """Return the members of the quorum that the leader reaches."""
     return [node for node in nodes if node.manager is not None and node.manager.reachable]
 
 
 def voter_in_place_of(node: Node, nodes: t.Iterable[Node]) -> Node | None:
-    """The other member that answers at the raft address of this member, as after a forced leave and a join."""
+    """Find the other member that answers at the raft address of this member, as after a forced leave and a join."""
     return next((other for other in reachable_of(nodes) if other.seat == node.seat and other.id != node.id), None)
 
 
@@ -66,13 +67,13 @@ def is_vote_unproven(node: Node) -> bool:
 
 
 def reachable_without(nodes: t.Iterable[Node], going: t.Iterable[Node]) -> list[Node]:
-    """The members that stay reachable when the engines at the raft addresses of these nodes stop."""
+    """Return the members that stay reachable when the engines at the raft addresses of these nodes stop."""
     seats = {node.seat for node in going}
     return [node for node in reachable_of(nodes) if node.seat not in seats]
 
 
 def names_of(nodes: t.Iterable[Node]) -> str:
-    return ", ".join(node.name for node in nodes)
+    return say.join(", ", (node.name for node in nodes))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -118,14 +119,14 @@ def quorum_health(nodes: t.Collection[Node], is_doubtful: t.Callable[[Node], boo
         if stale:
             yield Reason(
                 "stale_manager",
-                f"another manager answers at the raft address of {names_of(stale)}",
+                "another manager answers at the raft address of " + names_of(stale),
                 "Run quorate.swarm.health, which prints how to remove a stale entry",
             )
         missing = [node for node in members if node not in reachable and node not in stale]
         if missing:
             yield Reason(
                 "managers_unreachable",
-                f"{len(missing)} of {len(members)} managers are not reachable: {names_of(missing)}",
+                f"{len(missing)} of {len(members)} managers are not reachable: " + names_of(missing),
                 "Start the engine there, or demote and remove the manager if it is permanently lost",
             )
         yield from settling_reasons(nodes)
@@ -149,7 +150,7 @@ def settling_reasons(nodes: t.Iterable[Node]) -> Reasons:
     if waiting:
         yield Reason(
             "nodes_unknown",
-            f"{len(waiting)} node(s) are in state unknown: {names_of(waiting)}",
+            f"{len(waiting)} node(s) are in state unknown: " + names_of(waiting),
             "After a change of leader this lasts a few seconds; if it persists, the node cannot reach the managers: "
             "start its engine, or remove it",
         )
@@ -175,12 +176,9 @@ def stop_reasons(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> Reason
         away = [node for node in members if node not in staying and node not in going]
         remedy = "Stop fewer managers at once, or add managers"
         if away:
-            remedy = f"Bring unreachable managers back first, or remove those that are gone for good: {names_of(away)}"
-        yield Reason(
-            "stop_loses_quorum",
-            f"with {names_of(going)} down, {len(staying)} of {len(members)} managers are reachable, {needed} are needed",
-            remedy,
-        )
+            remedy = "Bring unreachable managers back first, or remove those that are gone for good: " + names_of(away)
+        numbers = f"{len(staying)} of {len(members)} managers are reachable, {needed} are needed"
+        yield Reason("stop_loses_quorum", say.text("with {} down, {}", names_of(going), numbers), remedy)
 
 
 def stop_warnings(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> t.Iterator[str]:
@@ -189,9 +187,10 @@ def stop_warnings(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> t.Ite
     staying = reachable_without(nodes, going)
     unproven = [node for node in staying if is_vote_unproven(node)]
     if going and len(staying) - len(unproven) < majority(len(managers_of(nodes))) <= len(staying):
-        yield (
-            f"without {names_of(going)}, the quorum depends on {names_of(unproven)}, "
-            "which the swarm lists as down and which may be unable to vote"
+        yield say.text(
+            "without {}, the quorum depends on {}, which the swarm lists as down and which may be unable to vote",
+            names_of(going),
+            names_of(unproven),
         )
 
 
@@ -228,10 +227,11 @@ def zone_reasons(nodes: t.Collection[Node], label: str) -> Reasons:
     members = managers_of(nodes)
     unlabelled = [node for node in members if not node.labels.get(label)]
     if unlabelled:
+        command = say.command("docker node update --label-add {} {}", f"{label}=ZONE", unlabelled[0].id)
         yield Reason(
             "zone_unknown",
-            f"{len(unlabelled)} manager(s) have no label {label}: {names_of(unlabelled)}",
-            f"Label each with its zone: docker node update --label-add {label}=ZONE {unlabelled[0].id}",
+            f"{len(unlabelled)} manager(s) have no label {label}: " + names_of(unlabelled),
+            "Label each with its zone: " + command,
         )
     held = managers_by_zone(nodes, label)
     if not held:
@@ -244,7 +244,7 @@ def zone_reasons(nodes: t.Collection[Node], label: str) -> Reasons:
             "zones_uneven",
             f"managers by zone are {', '.join(f'{zone}={len(held[zone])}' for zone in held)} "
             f"({'-'.join(map(str, actual))}), the ideal is {'-'.join(map(str, ideal))}",
-            f"Promote a node in {emptiest} and then demote one in {fullest}, such as {held[fullest][0].name}",
+            f"Promote a node in {emptiest} and then demote one in {fullest}, such as " + held[fullest][0].name,
         )
     if len(held) > 1 and actual[0] > fault_tolerance(len(members)):
         yield Reason(
@@ -255,7 +255,7 @@ def zone_reasons(nodes: t.Collection[Node], label: str) -> Reasons:
 
 
 def managers_by_zone(nodes: t.Iterable[Node], label: str) -> dict[str, list[Node]]:
-    """The managers in each zone that a node label names on any node."""
+    """Return the managers in each zone that a node label names on any node."""
     zones: dict[str, list[Node]] = {}
     for node in nodes:
         if node.labels.get(label):
@@ -277,20 +277,20 @@ def address_reasons(node: Node, *, host_addresses: OwnAddresses, expected: str |
     if address not in host_addresses:
         yield Reason(
             "address_not_on_host",
-            f"{node.name} is known to the managers by {address}, which is not an address of its host",
+            node.name + f" is known to the managers by {address}, which is not an address of its host",
             "Bring that address back to the host, for example by starting its VPN. Behind NAT, set it as the host's "
             "swarm_advertise_address in the inventory. If it is gone for good, move the manager to its new address",
         )
     elif host_addresses.kind_of(address) not in ("permanent", "nat"):
         yield Reason(
             "address_dynamic",
-            f"the address {address} of {node.name} is leased, and managers must not change theirs",
+            say.text("the address {} of {} is leased, and managers must not change theirs", address, node.name),
             "Configure it as a static address, or reserve it on the DHCP server",
         )
     if expected and host_of(expected) != address:
         yield Reason(
             "address_not_expected",
-            f"{node.name} is known to the managers by {address}, the inventory says {host_of(expected)}",
+            node.name + f" is known to the managers by {address}, the inventory says {host_of(expected)}",
             "Correct the inventory, or move the manager to that address",
         )
 

@@ -167,7 +167,7 @@ OLDEST_API = "1.24"
 
 
 def default_min_api(version: str) -> str:
-    """The oldest API version with Swarm that an engine accepts (moby daemon/config, defaultMinAPIVersion)."""
+    """Return the oldest API version with Swarm that an engine accepts (moby daemon/config, defaultMinAPIVersion)."""
     if version_tuple(version) < (29,):
         return OLDEST_API
     return "1.44" if version_tuple(version) < (29, 3) else "1.40"
@@ -207,7 +207,7 @@ class Profile:
         autolock: bool = False,
         socket_clients: bool = False,
     ) -> Profile:
-        """The profile of a swarm with these nodes. Nodes that are down are ignored."""
+        """Return the profile of a swarm with these nodes. Nodes that are down are ignored."""
         up = [node for node in nodes if node.engine_version and node.state != "down"]
         return cls(
             managers=sorted({node.engine_version for node in up if node.manager}),
@@ -219,7 +219,7 @@ class Profile:
         )
 
     def with_engine(self, version: str) -> Profile:
-        """The profile while its engines are upgraded to a version."""
+        """Return the profile while its engines are upgraded to a version."""
         return dataclasses.replace(self, managers=[*self.managers, version], workers=[*self.workers, version])
 
     @property
@@ -228,7 +228,7 @@ class Profile:
         return self.snapshot_size > _ONE_MESSAGE
 
     def engines_with(self, defect: Defect) -> list[str]:
-        """The engine versions that have a defect; empty if it does not affect the swarm."""
+        """Return the engine versions that have a defect; empty if it does not affect the swarm."""
         versions = {*self.managers, *(() if defect.only_managers else self.workers)}
         found = sorted(version for version in versions if defect.has(version))
         is_met = {"mixed_engines": len(found) < len(versions)}
@@ -236,12 +236,12 @@ class Profile:
 
 
 def defects_of(profile: Profile) -> list[Defect]:
-    """The known defects that affect a swarm now."""
+    """Return the known defects that affect a swarm now."""
     return [defect for defect in DEFECTS if profile.engines_with(defect)]
 
 
 def defects_of_upgrade(profile: Profile, version: str) -> list[Defect]:
-    """The known defects that would affect a swarm during or after an upgrade of all its engines.
+    """Return the known defects that would affect a swarm during or after an upgrade of all its engines.
 
     Defects that already affect it are left out, because they are no reason against the upgrade.
     """
@@ -250,7 +250,7 @@ def defects_of_upgrade(profile: Profile, version: str) -> list[Defect]:
 
 
 def require_joinable(attempted: str, profile: Profile) -> None:
-    """Refuse to let a node become a manager of a swarm that would not survive it.
+    """Refuse to add a manager if a known engine defect would then damage the swarm.
 
     Args:
         attempted: The operation, for the error message.

@@ -10,7 +10,9 @@ import dataclasses
 import time
 import typing as t
 
+from .. import say
 from ..errors import Locked, NotAManager, QuorumLost, SwarmError, TimedOut, Unreachable, Unsettled
+from ..redaction import redacted
 from ..wait import wait_for
 from .client import QUICK, Engine
 from .model import LocalState, Node
@@ -116,18 +118,18 @@ def _probe(engine: Engine, *, timeout: float) -> Survey:
 
 
 def _manager_error(local: LocalState) -> SwarmError:
-    attempted = f"use the engine of {local.hostname} as a manager"
-    detail = f" ({local.error})" if local.error else ""
+    attempted = say.text("use the engine of {} as a manager", say.node(local.hostname))
+    detail = say.text(" ({})", say.quoted(redacted(local.error))) if local.error else ""
     if local.state == "locked":
         return Locked(attempted)
     if local.state == "quorum_lost":
         return QuorumLost(attempted)
     if local.state == "unsettled":
-        return Unsettled(attempted, f"{Unsettled.cause}{detail}")
+        return Unsettled(attempted, Unsettled.cause + detail)
     if local.state == "pending":
-        return Unsettled(attempted, f"it is still joining its swarm{detail}", "Wait, then run again")
+        return Unsettled(attempted, "it is still joining its swarm" + detail, "Wait, then run again")
     if local.state == "error":
-        return NotAManager(attempted, f"its swarm is in state error{detail}", "See the journal of the engine")
+        return NotAManager(attempted, "its swarm is in state error" + detail, "See the journal of the engine")
     return NotAManager(attempted, "it is in no swarm" if local.state == "inactive" else "it is a worker")
 
 
@@ -140,6 +142,6 @@ def wait_until_settled(engine: Engine, *, timeout: float) -> tuple[Node, ...]:
     found = survey(engine, timeout=timeout, settled=True)
     found.require_manager()
     for reason in settling_reasons(found.nodes):
-        remedy = "Start the engines of these nodes or remove the nodes, or increase wait_timeout"
-        raise Unsettled("wait for the swarm to settle", f"timed out after {timeout:g} s: {reason.message}", remedy)
+        remedy = "Start the engines of these nodes or remove the nodes, or increase " + say.option("wait_timeout")
+        raise Unsettled("wait for the swarm to settle", f"timed out after {timeout:g} s: " + reason.message, remedy)
     return found.nodes

@@ -7,16 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from .. import say
 from ..host.network.own_addresses import OwnAddresses
-from .quorum import (
-    Reason,
-    Reasons,
-    address_reasons,
-    odd_reasons,
-    stop_reasons,
-    tolerance_reasons,
-    zone_reasons,
-)
+from .quorum import Reason, Reasons, address_reasons, odd_reasons, stop_reasons, tolerance_reasons, zone_reasons
 from .survey import Survey
 
 
@@ -37,7 +30,7 @@ def verdict(
     """
     if found.health is None:
         if found.error is not None:
-            message = f"could not {found.error.attempted}: {found.error.cause}"
+            message = say.text("could not {}: {}", found.error.attempted, found.error.cause)
             yield Reason(found.error.kind, message, found.error.remedy)
         return
     yield from found.health.reasons

@@ -34,7 +34,7 @@ def would_start_engine(run: daemon.Runner, service: str, docker_host: str) -> bo
 
 
 def active_units(run: daemon.Runner, service: str) -> list[str]:
-    """The systemd units that run the engine, are about to, or can start it. Empty without systemd."""
+    """Return the systemd units that run the engine, are about to, or can start it. Empty without systemd."""
     if not daemon.has_systemd():
         return []
     units = [f"{service}.socket", f"{service}.service", f"{daemon.STARTER}.timer", f"{daemon.SWITCH}.service"]

@@ -26,6 +26,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import DaemonFailed, Refused
 from ..wait import watch
 from .engine_process import EngineProcess, find_engine, foreign_service
@@ -49,19 +50,20 @@ SWITCH = "quorate-swarm-dead-man"
 STARTER = "quorate-swarm-start"
 #: Seconds by which the engine may outlive a wrapper. It gives its containers 15 s by default.
 _LINGERS = 30
-_NAME_THE_SERVICE = "Set service_name to the service of the engine"
+_NAME_THE_SERVICE = say.text("Set {} to the service of the engine", say.option("service_name"))
 
 
 def run_checked(run: Runner, argv: list[str], *, attempted: str, remedy: str = "") -> str:
     """Run a command, and return what it prints. Raises DaemonFailed when it fails."""
     rc, out, err = run(argv)
     if rc != 0:
-        raise DaemonFailed(attempted, f"{shlex.join(argv)} exited with status {rc}: {(err or out).strip()}", remedy)
+        cause = say.text("{} exited with status {}: {}", say.words(argv), rc, say.quoted((err or out).strip()))
+        raise DaemonFailed(attempted, cause, remedy)
     return out
 
 
 def _without_comments(path: Path) -> str:
-    """A line break and the settings in a file of variables; empty if it cannot be read."""
+    """Read a file of variables without its comments, and put a line break first; empty if it cannot be read."""
     with contextlib.suppress(OSError, UnicodeDecodeError):
         return "\n" + re.sub(r"(?m)^\s*#.*", "", path.read_text(encoding="utf-8"))
     return ""
@@ -80,7 +82,7 @@ def run_in_transient_unit(run: Runner, unit: str, script: str, *options: str, at
     run(["systemctl", "reset-failed", f"{unit}.service", f"{unit}.timer"])
     script = script.replace("$", "$$")  # systemd expands variables in arguments (systemd.service(5))
     argv = ["systemd-run", f"--unit={unit}", *options, "/bin/sh", "-c", script]
-    run_checked(run, argv, attempted=attempted, remedy=f"See systemctl status {unit}")
+    run_checked(run, argv, attempted=attempted, remedy="See " + say.command("systemctl status {}", unit))
 
 
 class Daemon:
@@ -106,7 +108,7 @@ class Daemon:
     @property
     def see_journal(self) -> str:
         """A remedy that points the operator to the engine's log."""
-        return f"See journalctl -u {self._service}"
+        return "See " + say.command("journalctl -u {}", self._service)
 
     def _control(self, action: str, *units: str) -> None:
         """Stop or start units, or the service where there is no systemd."""
@@ -130,14 +132,14 @@ class Daemon:
         return [unit for unit, state in zip(self._units, states) if state == "loaded"] or self._units[1:]
 
     def active_units(self) -> list[str]:
-        """Names of the units (socket and service) that are not fully stopped."""
+        """Return the names of the units (socket and service) that are not fully stopped."""
         if not self.systemd:
             return [self._service] if self._run(["service", self._service, "status"])[0] == 0 else []
         states = self._properties("ActiveState", *self._units)
         return [unit for unit, state in zip(self._units, states) if state not in ("inactive", "failed", "")]
 
     def active_for(self) -> float:
-        """Seconds for which the service has been up; 0 when it is down or about to be started again after it failed.
+        """Return the seconds for which the service has been up; 0 when it is down or about to be started again after it failed.
 
         Without systemd there are no automatic restarts, so a running service counts as having always been up.
         """
@@ -158,13 +160,13 @@ class Daemon:
         return False
 
     def running_command(self) -> list[str]:
-        """The command line of the running engine; empty when it is down."""
+        """Return the command line of the running engine; empty when it is down."""
         with contextlib.suppress(OSError):
             return os.fsdecode((self._process() / "cmdline").read_bytes()).split("\0")[:-1]
         return []
 
     def instance(self) -> str:
-        """A string that differs after every restart: process ID and start time (proc(5)). Empty if it is unknown."""
+        """Return a string that differs after every restart of the engine: process ID and start time (proc(5)). Empty if it is unknown."""
         with contextlib.suppress(OSError):
             process = self._process()
             boot = Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
@@ -172,12 +174,12 @@ class Daemon:
         return ""
 
     def _process(self) -> Path:
-        """The directory of the engine's process in /proc, which does not exist when it is down."""
+        """Return the directory of the engine's process in /proc, which does not exist when it is down."""
         pid = self._properties("MainPID", self._units[1])[0] if self.systemd else PID_FILE.read_text()
         return Path("/proc", pid.strip() or "0")
 
     def definition(self) -> str:
-        """How the engine is started here: the command line of its service, and the text of the variables in it."""
+        """Return the command line of the engine's service, and the text that defines its variables."""
         if not self.systemd:
             return "".join(_without_comments(directory / self._service) for directory in INIT_SETTINGS)
         names = "--property=ExecStart,Environment,EnvironmentFiles"
@@ -187,7 +189,7 @@ class Daemon:
         return shown
 
     def engine_version(self, program: str = "dockerd") -> str:
-        """The installed engine version, read from the binary because the engine may be down."""
+        """Return the installed engine version, read from the binary because the engine may be down."""
         attempted = "read the engine's version"
         out = run_checked(self._run, [program, "--version"], attempted=attempted, remedy="Install a Docker Engine")
         return out.partition("version ")[2].partition(",")[0].strip()
@@ -250,7 +252,7 @@ class Daemon:
             logged = logged_failure(self._run, self._units[1], since=began) if self.systemd else ""
             if not logged:
                 raise
-            raise DaemonFailed(error.attempted, f"the engine logged: {logged}", error.remedy) from error
+            raise DaemonFailed(error.attempted, "the engine logged: " + logged, error.remedy) from error
 
     def _clear_start_limit(self) -> None:
         """Reset systemd's start rate limit. Where possible this is done before the stop, so that it adds no downtime."""
@@ -276,18 +278,18 @@ class Daemon:
             self._covered = None
 
     def undo_commands(self, directory: Path) -> list[str]:
-        """Shell commands that stop the engine, and unmount any tmpfs of cover()."""
+        """Return shell commands that stop the engine, and unmount any tmpfs of cover()."""
         units = shlex.join(self._units)
         stop = f"systemctl stop {units}" if self.systemd else f"service {shlex.quote(self._service)} stop"
         return [stop, f"umount --lazy {shlex.quote(str(directory))} 2>/dev/null"]
 
     def start_commands(self) -> list[str]:
-        """Shell commands that start the engine."""
+        """Return shell commands that start the engine."""
         if not self.systemd:
             return [f"service {shlex.quote(self._service)} start"]
         return [f"systemctl reset-failed {shlex.join(self._units)}", f"systemctl start {shlex.quote(self._units[1])}"]
 
-    # -- one operation at a time, and who puts the host back when it is killed -----------------------------------------
+    # -- the host lock and the dead man's switch -----------------------------------------------------------------------
 
     def claim(self) -> None:
         """Take the host lock until release() or process exit, so that no other operation stops the engine or changes its state.
@@ -351,7 +353,8 @@ class Daemon:
         """
         attempted = "arm the dead man's switch"
         if not self.systemd:
-            raise Refused(attempted, "it has no systemd", "Set dead_man_timeout to 0 to disable the switch")
+            remedy = say.text("Set {} to 0 to disable the switch", say.option("dead_man_timeout"))
+            raise Refused(attempted, "it has no systemd", remedy)
         about = "--description=Restarts Docker Engine if an operation of quorate.swarm is interrupted"
         script = "; ".join([f"exec 9< {LOCK}", *commands, *self.start_commands(), *self.after_start])
         run_in_transient_unit(self._run, unit, script, about, *options, attempted=attempted)
@@ -365,11 +368,8 @@ class Daemon:
         if self._limit:
             self._run(["systemctl", "stop", f"{SWITCH}.service"])
             if self._is_armed():
-                raise DaemonFailed(
-                    "disarm the dead man's switch",
-                    f"{SWITCH}.service does not stop, and is rolling the operation back",
-                    "See journalctl, and run again",
-                )
+                cause = f"{SWITCH}.service does not stop, and is rolling the operation back"
+                raise DaemonFailed("disarm the dead man's switch", cause, "See journalctl, and run again")
             self._limit = 0
         if self._lock is not None:
             self._lock.close()

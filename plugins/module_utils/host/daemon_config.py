@@ -13,7 +13,9 @@ import shlex
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import SwarmError
+from ..redaction import redacted
 from . import data_root
 from .daemon import Daemon
 from .runner import Runner
@@ -84,7 +86,7 @@ class DaemonConfig:
         return self._source("firewall-backend") if self._value("firewall-backend") == "nftables" else ""
 
     def is_enabled(self, name: str, *, default: bool) -> bool:
-        """The value of a boolean option."""
+        """Return the value of a boolean option."""
         value = self._value(name)
         return default if value is None else _is_true(value)
 
@@ -111,7 +113,7 @@ class DaemonConfig:
         return [url[len("tcp://") :] for url in map(str, urls) if url.startswith("tcp://")]
 
     def rejection(self, run: Runner) -> str:
-        """Why dockerd would reject this configuration; empty if no reason is known."""
+        """Say why dockerd would reject this configuration; empty if no reason is known."""
         if self.file_error:
             return self.file_error
         as_service = ["env", "-i", f"PATH={_PATH}", *self.environment]
@@ -119,13 +121,13 @@ class DaemonConfig:
         if rc == 0:
             return ""
         if not _NO_VERDICT.search(err + out):
-            return f"dockerd --validate fails: {' '.join((err or out).partition('Usage:')[0].split())}"
+            return "dockerd --validate fails: " + say.quoted(redacted((err or out).partition("Usage:")[0]))
         conflicts = ", ".join(sorted(set(self.flags).intersection(self.settings)))
         return f"{self.path} and the command line of dockerd both set {conflicts}" if conflicts else ""
 
 
 def read_config(daemon: Daemon) -> DaemonConfig | None:
-    """The configuration of the next start, or None if the command line of dockerd cannot be found.
+    """Return the configuration of the next start, or None if the command line of dockerd cannot be found.
 
     Where the service runs a wrapper script, or there is no systemd, the running process stands in for the next one.
     """
@@ -143,7 +145,7 @@ def read_config(daemon: Daemon) -> DaemonConfig | None:
 
 
 def command_line(definition: str) -> list[str]:
-    """The ExecStart of Daemon.definition(), with its variables expanded (systemd.service(5), Command lines)."""
+    """Return the ExecStart of Daemon.definition(), with its variables expanded (systemd.service(5), Command lines)."""
     found = re.search(r"^ExecStart=.*? argv\[\]=(.*?) ; ignore_errors=", definition, re.MULTILINE)
     if not found:
         return []
@@ -158,7 +160,7 @@ def command_line(definition: str) -> list[str]:
 
 
 def _variables(definition: str) -> dict[str, str]:
-    """The variables of the unit, overridden by those of its environment files. A quoted value may span lines."""
+    """Return the variables of the unit, overridden by those of its environment files. A quoted value may span lines."""
     variables = {}
     for line in re.findall(r"^Environment=(.*)", definition, re.MULTILINE):
         for assignment in _words(line):
@@ -205,7 +207,7 @@ def _flags(arguments: t.Sequence[str]) -> dict[str, list[str]]:
 
 
 def _load(path: Path, *, required: bool) -> tuple[dict[str, t.Any], str]:
-    """The settings in a configuration file, and why dockerd cannot load it. An empty file is valid."""
+    """Return the settings in a configuration file, and why dockerd cannot load it. An empty file is valid."""
     try:
         settings = data_root.read_daemon_json(path)
     except FileNotFoundError:
@@ -213,9 +215,9 @@ def _load(path: Path, *, required: bool) -> tuple[dict[str, t.Any], str]:
     except PermissionError:  # dockerd runs as root
         return {}, ""
     except OSError as error:
-        return {}, f"{path} cannot be read: {error.strerror}"
+        return {}, f"{path} cannot be read: " + say.quoted(error.strerror)
     except SwarmError as error:
-        return {}, f"{path} is not valid JSON: {error.cause}"
+        return {}, f"{path} is not valid JSON: " + error.cause
     if settings is not None and not isinstance(settings, dict):
         return {}, f"{path} is not a JSON object"
     return settings or {}, ""

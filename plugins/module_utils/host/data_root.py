@@ -11,6 +11,7 @@ import re
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import Refused
 from ..file_names import DOCKER_STATE
 from ..parsing.json_documents import parse_json, require_size
@@ -23,6 +24,7 @@ DAEMON_JSON = Path("/etc/docker/daemon.json")
 DEFAULT_DATA_ROOT = "/var/lib/docker"
 #: The data root of Docker's snap package, which is often installed alongside another engine.
 _SNAP_DATA_ROOT = "/var/snap/docker/common/var-lib-docker"
+_OPTION = say.option("state_directory")
 
 
 def state_directory(
@@ -42,12 +44,12 @@ def state_directory(
     unsupported = unsupported_engine(params.get("docker_host") or "")
     if unsupported:
         cause = f"the engine does not answer, and {unsupported}, which is not supported"
-        raise Refused("find the data root of the engine", cause, "Start the engine, or set state_directory")
+        raise Refused("find the data root of the engine", cause, "Start the engine, or set " + _OPTION)
     return Path(_configured(definition()), "swarm")
 
 
 def unused_states(in_use: Path) -> list[str]:
-    """The state directories with a swarm in the usual data roots, other than the one that the engine uses."""
+    """Return the state directories with a swarm in the usual data roots, other than the one that the engine uses."""
     found = {os.path.realpath(in_use): ""}
     for root in (DEFAULT_DATA_ROOT, _SNAP_DATA_ROOT, _configured("")):
         directory = os.path.join(root, "swarm")
@@ -69,7 +71,7 @@ def read_daemon_json(path: Path) -> t.Any:
 
 
 def _configured(definition: str) -> str:
-    """The data root that a service definition or its configuration file sets.
+    """Return the data root that a service definition or its configuration file sets.
 
     dockerd refuses to start if the two conflict.
     """
@@ -85,11 +87,11 @@ def _configured(definition: str) -> str:
 
 
 def _option(definition: str, names: str) -> str | None:
-    """The value of an option in the command line of the engine, or in the text of its variables: the last one counts."""
+    """Return the value of an option in the command line of the engine, or in the text of its variables: the last one counts."""
     found = re.findall(rf"""(?<![\w-])(?:{names})[ =]['"]?([^\s'"]+)""", definition)
     if found and "$" in found[-1]:
         cause = f"the engine's service sets it with a variable ({found[-1]}), and the engine does not answer"
-        raise Refused("find the data root of the engine", cause, "Give state_directory")
+        raise Refused("find the data root of the engine", cause, "Give " + _OPTION)
     return found[-1] if found else None
 
 
@@ -103,5 +105,5 @@ def require_of_engine(directory: Path, engine_root_dir: str | None) -> None:
         raise Refused(
             f"use {directory} as the state directory of this engine",
             f"the engine keeps its state in {engine_root_dir}/swarm",
-            "Omit state_directory, or set it to that path",
+            say.text("Omit {}, or set it to that path", _OPTION),
         )

@@ -20,7 +20,7 @@ MARGIN = 256 << 20
 
 
 def room(place: Path) -> int:
-    """The usable free bytes on the file system of a path."""
+    """Return the usable free bytes on the file system of a path."""
     return max(0, shutil.disk_usage(place).free - MARGIN)
 
 

@@ -40,7 +40,7 @@ class EngineProcess:
         return False
 
     def services(self) -> list[str]:
-        """The systemd services in whose cgroups it runs, innermost last. Empty in a scope, which anything may have made."""
+        """Return the systemd services in whose cgroups it runs, innermost last. Empty in a scope, which anything may have made."""
         with contextlib.suppress(OSError):
             lines = (PROC / self.pid / "cgroup").read_text().splitlines()
             paths = dict(line.split(":", 2)[1:] for line in lines)
@@ -51,7 +51,7 @@ class EngineProcess:
 
 
 def find_engine(data_root: Path) -> EngineProcess | None:
-    """The process of the engine with this data root; None if it is stopped or cannot be seen."""
+    """Return the process of the engine with this data root; None if it is stopped or cannot be seen."""
     for pid in filter(str.isdigit, os.listdir(PROC)):
         process = EngineProcess(pid, data_root)
         with contextlib.suppress(OSError):
@@ -61,7 +61,7 @@ def find_engine(data_root: Path) -> EngineProcess | None:
 
 
 def foreign_service(run: Runner, process: EngineProcess, service: str) -> str:
-    """The unit that runs the engine, if stopping `service` and its socket would leave it running; else empty."""
+    """Return the unit that runs the engine, if stopping `service` and its socket would leave it running; else empty."""
     owners = process.services()
     unit = f"{service}.service"
     if not owners or unit in owners:
@@ -79,6 +79,6 @@ def foreign_service(run: Runner, process: EngineProcess, service: str) -> str:
 
 
 def _words(run: Runner, units: set[str], *properties: str) -> set[str]:
-    """All words in the values of these properties."""
+    """Return all words in the values of these properties."""
     shown = run(["systemctl", "show", f"--property={','.join(properties)}", "--", *sorted(units)])[1]
     return {word for line in shown.splitlines() for word in line.partition("=")[2].split()}

@@ -15,6 +15,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import SwarmError
 
 CHUNK = 1 << 20
@@ -28,7 +29,7 @@ def chunks_of(file: t.IO[bytes]) -> t.Iterator[bytes]:
 
 
 def sparse_chunks_of(file: t.IO[bytes]) -> t.Iterator[bytes]:
-    """Like chunks_of(), without reading a hole at the end of the file. Most of a copied WAL segment is such a hole."""
+    """Read a file in chunks, and yield zeros for a hole at its end without reading it. Most of a copied WAL segment is such a hole."""
     for chunk in chunks_of(file):
         yield chunk
         if is_zeros(chunk) and _only_a_hole_follows(file):
@@ -55,7 +56,7 @@ def is_zeros(chunk: bytes) -> bool:
 
 
 def sha256_of(chunks: t.Iterable[bytes], target: t.IO[bytes] | None = None) -> str:
-    """The hexadecimal SHA-256 of a stream of chunks. If a file is given, the chunks are also written to it."""
+    """Return the hexadecimal SHA-256 of a stream of chunks. If a file is given, the chunks are also written to it."""
     digest = hashlib.sha256()
     for chunk in chunks:
         digest.update(chunk)
@@ -91,12 +92,12 @@ def translate_os_errors(attempted: str) -> t.Iterator[None]:
     try:
         yield
     except OSError as error:
-        cause = f"{error.strerror} ({error.filename})" if error.filename else str(error)
+        cause = say.quoted(f"{error.strerror} ({error.filename})" if error.filename else error)
         raise SwarmError(attempted, cause, "Free disk space or correct the path, and run again") from error
 
 
 def remove_leftovers(folder: Path) -> None:
-    """Remove the archives that dead runs have left in other temporary folders of Ansible.
+    """Remove the archives that killed runs have left in other temporary folders of Ansible.
 
     They are from before the last start of this host, or a day old: another run may be at work.
 
@@ -113,12 +114,12 @@ def remove_leftovers(folder: Path) -> None:
 
 
 def matching_paths(root: Path, pattern: str) -> list[Path]:
-    """Like Path.glob(), which on some Pythons fails if a directory is removed during the search."""
+    """List the paths that match a pattern. On some Pythons, Path.glob() fails if a directory is removed during the search."""
     return sorted(map(Path, glob.glob(os.path.join(glob.escape(str(root)), pattern))))
 
 
 def _boot_time() -> float:
-    """The Unix time at which this host or container started, taken from its first process (proc(5))."""
+    """Return the Unix time at which this host or container started, taken from its first process (proc(5))."""
     ticks = int(Path("/proc/1/stat").read_text().rpartition(")")[2].split()[19])
     uptime = float(Path("/proc/uptime").read_text().split()[0])
     return time.time() - uptime + ticks / os.sysconf("SC_CLK_TCK")

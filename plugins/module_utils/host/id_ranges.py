@@ -19,7 +19,7 @@ _DIRECTORY = re.compile(r"(\d{4,})\.(\d{4,})")
 
 
 def id_range_of(data_root: object) -> str:
-    """The ID range in the name of an engine's data root, or NOT_REMAPPED. Empty if the data root is unknown."""
+    """Return the ID range in the name of an engine's data root, or NOT_REMAPPED. Empty if the data root is unknown."""
     if not data_root:
         return ""
     found = _DIRECTORY.fullmatch(os.path.basename(str(data_root)))
@@ -27,7 +27,7 @@ def id_range_of(data_root: object) -> str:
 
 
 def remapped_root(configured: str, remap: str) -> str:
-    """The data root of an engine with this value of userns-remap. Of several ranges, the one with a directory counts."""
+    """Return the data root of an engine with this value of userns-remap. Of several ranges, the one with a directory counts."""
     user = "dockremap" if remap == "default" else remap.partition(":")[0]
     names = {user}
     with contextlib.suppress(KeyError):
@@ -47,7 +47,7 @@ def _range_starts(file: Path, names: set[str]) -> list[str]:
 
 
 def setup_for(id_range: str) -> str:
-    """How a host gets this range, as an imperative clause."""
+    """Say how to configure this range on a host, as an imperative clause."""
     if id_range == NOT_REMAPPED:
         return "remove userns-remap from daemon.json"
     user, dummy, group = id_range.partition(":")
@@ -58,7 +58,7 @@ def setup_for(id_range: str) -> str:
 
 
 def range_problem(of_data: str, of_host: str) -> str:
-    """Why containers could not use data on a host, with the remedy. Empty if they can, or if a range is unknown."""
+    """Say why containers could not use data on a host, with the remedy. Empty if they can, or if a range is unknown."""
     if not of_data or not of_host or of_data == of_host:
         return ""
     return (

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 
+from .. import say
 from ..redaction import redacted
 from .runner import Runner
 
@@ -14,21 +15,21 @@ _ROUTINE = re.compile(r'level(=|":")(trace|debug|info|warn)')
 _FATAL = re.compile(r'^(panic:|fatal error:|failed to |unable to )|level(=|":")(fatal|panic)')
 _PANIC = re.compile(r'level(=|":")panic')
 _ERROR = re.compile(r'level(=|":")error')
-#: Limits the time that a search takes in the journal of an engine that has run for months.
 _OF_SWARM = re.compile(r"^panic|^fatal error|cluster|swarm")
+#: Limits the time that a search takes in the journal of an engine that has run for months.
 _MOST_LINES = 10000
 
 
 def logged_failure(run: Runner, unit: str, *, since: float) -> str:
-    """The line of the journal that says why the engine has exited; empty if there is none."""
+    """Return the line of the journal that says why the engine has exited; empty if there is none."""
     run(["journalctl", "--sync"])
     lines = [line for line in _lines(run, unit, f"--since=@{since:.3f}") if not _ROUTINE.search(line)]
     fatal = [line for line in lines if _FATAL.search(line)]
-    return " ".join(fatal[:1] or lines[-3:])[:1000]
+    return say.quoted(redacted(" ".join(fatal[:1] or lines[-3:])))
 
 
 def last_failure(run: Runner, unit: str) -> str:
-    """Why the last run of the engine ended. Empty if it was stopped or killed, or the journal cannot be read."""
+    """Say why the last run of the engine ended. Empty if it was stopped or killed, or the journal cannot be read."""
     newest = run(["journalctl", f"_SYSTEMD_UNIT={unit}", "--lines=1", "--output=export", "--quiet"])[1]
     invocation = re.search(r"^_SYSTEMD_INVOCATION_ID=\w+$", newest, re.MULTILINE)
     lines = _lines(run, unit, invocation[0]) if invocation else []
@@ -40,25 +41,25 @@ def last_failure(run: Runner, unit: str) -> str:
 
 
 def panics(run: Runner, unit: str) -> list[str]:
-    """The messages of level panic in the newest lines of all runs, oldest first."""
+    """Return the messages of level panic in the newest lines of all runs, oldest first."""
     return [message_of(line) for line in _lines(run, unit) if _PANIC.search(line)]
 
 
 def recent_lines(run: Runner, unit: str, *, seconds: float) -> list[str]:
-    """What the engine has logged in the last seconds, oldest first. The lines may contain secrets."""
+    """Return what the engine has logged in the last seconds, oldest first. The lines may contain secrets."""
     return _lines(run, unit, f"--since=-{seconds:.0f}s")
 
 
 def recent_errors(run: Runner, unit: str, *, seconds: float) -> list[str]:
-    """Those of recent_lines() that have the level error."""
+    """Return the lines of level error that the engine has logged in the last seconds."""
     return [line for line in recent_lines(run, unit, seconds=seconds) if _ERROR.search(line)]
 
 
 def message_of(line: str) -> str:
-    """The fields `msg` and `error` of a log line in text or JSON format, or else the line. Without credentials."""
+    """Quote the fields `msg` and `error` of a log line in text or JSON format, or else the line, without credentials."""
     fields = (re.search(rf'\b{name}(?:=|":)(?:"((?:\\.|[^"\\])*)"|(\S+))', line) for name in ("msg", "error"))
     parts = [(field[1] or field[2] or "").replace('\\"', '"') for field in fields if field]
-    return redacted(": ".join(parts) if re.search(r'level(=|":")', line) and parts else line)
+    return say.quoted(redacted(": ".join(parts) if re.search(r'level(=|":")', line) and parts else line))
 
 
 def _lines(run: Runner, unit: str, *selection: str) -> list[str]:

@@ -40,12 +40,12 @@ def is_within(path: Path, tree: Path) -> bool:
 
 
 def mount_points() -> dict[Path, str]:
-    """The type of the file system at each mount point, including bind mounts."""
+    """Return the type of the file system at each mount point, including bind mounts."""
     return {mount.point: mount.file_system for mount in _read_table()}
 
 
 def mount_origins() -> dict[Path, tuple[str, str, Path]]:
-    """For each mount point: the file system type, the mount source, and the mounted directory within that source."""
+    """Return for each mount point the file system type, the mount source, and the mounted directory within that source."""
     return {mount.point: (mount.file_system, mount.origin, mount.source.path) for mount in _read_table()}
 
 
@@ -65,11 +65,11 @@ class Mounts:
                 self._points_below[directory].append(mount.point)
 
     def extents(self, tree: Path) -> list[Extent]:
-        """The extents that a walk of the tree would read: the tree itself, and everything that is mounted below it."""
+        """Return the extents that a walk of the tree would read: the tree itself, and everything that is mounted below it."""
         return [self._extent(path) for path in (tree, *self._points_below.get(tree, ()))]
 
     def covered_extents(self, path: Path) -> set[Extent]:
-        """What a path showed before other file systems were mounted on it or above it."""
+        """Return the extents that a path showed before other file systems were mounted on it or above it."""
         above = (mount for mount in self._all if is_within(path, mount.point))
         shown = {Extent(mount.source.device, mount.source.path / path.relative_to(mount.point)) for mount in above}
         return shown - {self._extent(path)}

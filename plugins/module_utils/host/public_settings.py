@@ -18,7 +18,7 @@ _LOG_OPTIONS = ("max-file", "max-size")
 
 
 def public_settings(config: DaemonConfig) -> Json:
-    """Those that are set, in the form of daemon.json, even if they come from flags. Malformed ones are left out."""
+    """Return the non-secret settings of dockerd in the form of daemon.json, even if they come from flags. Malformed ones are left out."""
     found: Json = {}
     for name in _STRINGS:
         found[name] = config.flags[name][-1] if name in config.flags else _in_file(config, name, str)

@@ -39,7 +39,7 @@ class ScheduledCommand:
     environment_file: str = ""
 
     def by_systemd(self, command: t.Sequence[str]) -> tuple[int, str]:
-        """Run it as a transient service. The options --wait and --pipe would need D-Bus, which a timer does not."""
+        """Run the command as a transient service. The options --wait and --pipe would need D-Bus, which a timer does not."""
         self._account()
         self._require_path("schedule_directory", self.directory)
         self._require_path("schedule_environment_file", self.environment_file)
@@ -56,7 +56,7 @@ class ScheduledCommand:
             return status, log.read().decode(errors="replace") or error
 
     def by_cron(self, command: t.Sequence[str]) -> tuple[int, str]:
-        """Run it without a terminal, with the variables of crontab(5), of PAM and of the user's crontab."""
+        """Run the command without a terminal, with the variables of crontab(5), of PAM and of the user's crontab."""
         account = self._account()
         self._require_path("schedule_directory", self.directory)
         is_other_user = account.pw_uid != os.geteuid()
@@ -100,7 +100,7 @@ def _assignments(text: str) -> dict[str, str]:
 
 
 def _runtime_directory() -> str | None:
-    """The parent directory for the temporary files of the service.
+    """Return the parent directory for the temporary files of the service.
 
     The temporary directory of root may be closed to other users and to systemd.
     """

@@ -63,7 +63,7 @@ def _is_abandoned(path: Path, now: float) -> bool:
 
 
 def _running_commands() -> bytes:
-    """The arguments of all processes."""
+    """Return the arguments of all processes."""
     commands = []
     for path in glob.glob("/proc/[0-9]*/cmdline"):
         with contextlib.suppress(OSError):  # it has ended

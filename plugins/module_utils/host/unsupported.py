@@ -19,7 +19,7 @@ REMEDY = "Use a Docker Engine from deb or rpm packages that runs as root"
 
 
 def unsupported_engine(docker_host: str = "") -> str:
-    """Why neither the service nor the configuration of the engine at this address can be found; empty if they can."""
+    """Say whether the engine is rootless or a snap, so that its service and configuration cannot be found; else empty."""
     if re.match(r"unix:/+(var/)?run/user/\d+/", docker_host):
         return ROOTLESS
     if (ROOT / "snap/docker/current").exists() and not any((ROOT / path).exists() for path in _ENGINES):
@@ -40,7 +40,7 @@ def _has_only_rootless_engine() -> bool:
 
 
 def limitations() -> list[str]:
-    """One sentence for each unsupported setup of this host. It needs no library and no running engine."""
+    """Describe each unsupported setup of this host in one sentence. It needs no library and no running engine."""
     found = []
     engine = ROOTLESS if _has_only_rootless_engine() else unsupported_engine()
     if engine:

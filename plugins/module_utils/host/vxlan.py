@@ -17,7 +17,7 @@ _NAME = "vx-[0-9a-f]{6}-[0-9a-z]{5}"
 
 
 def leftover_interfaces() -> list[str]:
-    """The engine's VXLAN interfaces in the host's network namespace.
+    """Return the engine's VXLAN interfaces in the host's network namespace.
 
     Call it only while the engine is stopped, because a running one creates each interface here before it moves it.
     """

@@ -70,12 +70,12 @@ def _read(state_dir: Path, keys: RaftKeys) -> _Content:
 
 
 def _member_change(change: Region) -> bytes:
-    """raftpb.ConfChange{type=2, node_id=3, context=4}, without the address in its context."""
+    """Summarize a raftpb.ConfChange{type=2, node_id=3, context=4} for comparison, without the address in its context."""
     return f"{change.integer(2)} {change.integer(3)} {RaftMember.of(change.part(4)).node_id}".encode()
 
 
 def _objects_in(snapshot: RaftSnapshot, keys: RaftKeys) -> bytes:
-    """A digest of api.Snapshot{store=3}."""
+    """Return a digest of api.Snapshot{store=3}."""
     if not snapshot.index:
         return b""
     with locate_errors(snapshot.path, what="the store in it"), open(snapshot.path, "rb") as file:

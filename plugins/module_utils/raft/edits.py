@@ -39,7 +39,7 @@ _BASE36 = string.digits + string.ascii_lowercase
 
 
 def changed_spec(service: Region, *, labels: t.Mapping[str, str], placement: Json) -> bytes:
-    """The spec of a service with other labels and another placement."""
+    """Return the spec of a service with other labels and another placement."""
     spec = service.part(3)
     return spec.replaced({1: [_labelled(spec.part(1), labels)], 2: [_placed(spec.part(2), placement)]})
 
@@ -50,7 +50,7 @@ def _labelled(annotations: Region, labels: t.Mapping[str, str]) -> bytes:
 
 
 def with_spec(service: Region, spec: bytes) -> bytes:
-    """A service with another spec. That has no version, so Swarm compares it with the spec of each task."""
+    """Give a service another spec. That has no version, so Swarm compares it with the spec of each task."""
     return service.replaced({3: [spec], 10: []})
 
 
@@ -84,7 +84,7 @@ def revoke(cluster: Region, *, join_tokens: bool, node_ids: t.Iterable[str]) -> 
 
 
 def _with_new_secret(token: str) -> str:
-    """A token ends in 128 random bits, as 25 digits in base 36 (ca/config.go, GenerateJoinToken())."""
+    """Replace the secret at the end of a join token: 128 random bits, as 25 digits in base 36 (ca/config.go, GenerateJoinToken())."""
     return f"{token.rpartition('-')[0]}-{_in_base36(secrets.randbits(128), 25)}"
 
 
@@ -110,7 +110,7 @@ def replace_root_certificate(cluster: Region, pem: bytes) -> bytes:
 
 
 def _token_for(token: str, digest: str) -> str:
-    """A token is PREFIX-DIGEST-SECRET, with a digest of fixed length in base 36 (ca/config.go, GenerateJoinToken())."""
+    """Replace the digest in a join token PREFIX-DIGEST-SECRET. It has a fixed length in base 36 (ca/config.go, GenerateJoinToken())."""
     prefix, former, secret = token.rsplit("-", 2)
     return f"{prefix}-{_in_base36(int(digest, 16), len(former))}-{secret}"
 
@@ -195,7 +195,7 @@ def is_offline_edit(request: Region) -> bool:
 
 
 def _placed(task_spec: Region, placement: Json) -> bytes:
-    """A TaskSpec with the constraints, platforms and replica limit of a placement in the form of the Engine API."""
+    """Return a TaskSpec with the constraints, platforms and replica limit of a placement in the form of the Engine API."""
     platforms = [
         message((1, platform.get("Architecture", "").encode()), (2, platform.get("OS", "").encode()))
         for platform in placement.get("Platforms", ())
@@ -206,5 +206,5 @@ def _placed(task_spec: Region, placement: Json) -> bytes:
 
 
 def _entry(action: int, kind: int, written: bytes) -> bytes:
-    """InternalRaftRequest{id=1, action=2: StoreAction{action=1}}."""
+    """Build a log entry: InternalRaftRequest{id=1, action=2: StoreAction{action=1}}."""
     return message((1, _REQUEST_ID), (2, message((1, action), (kind, written))))

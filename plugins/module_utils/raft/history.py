@@ -100,7 +100,7 @@ class RaftHistory:
     objects: dict[tuple[str, str], dict[str, Value]] = dataclasses.field(default_factory=dict)
 
     def names(self) -> set[ObjectName]:
-        """The names of all objects and stacks that exist, or that have an event."""
+        """Return the names of all objects and stacks that exist, or that have an event."""
         names = {name for event in self.events for name in names_of(event.kind, event.name, event.stack)}
         for (kind, object_id), fields in self.objects.items():
             names.update(names_of(kind, str(fields.get("name", object_id)), str(fields.get(f"labels.{STACK}", ""))))
@@ -178,7 +178,7 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
 
 
 def differences(then: RaftHistory, now: RaftHistory) -> list[ObjectEvent]:
-    """The differences between the final objects of two logs, as undated events sorted by kind and name."""
+    """Return the differences between the final objects of two logs, as undated events sorted by kind and name."""
 
     def by_name(result: RaftHistory) -> dict[tuple[str, str], tuple[str, dict[str, Value]]]:
         return {(kind, str(fields.get("name", own))): (own, fields) for (kind, own), fields in result.objects.items()}
@@ -202,7 +202,7 @@ def differences(then: RaftHistory, now: RaftHistory) -> list[ObjectEvent]:
 def _objects_of(
     snapshot: RaftSnapshot, keys: RaftKeys, show_env: t.Container[str]
 ) -> dict[tuple[str, str], dict[str, Value]]:
-    """The specs in a snapshot, by kind and ID."""
+    """Return the specs in a snapshot, by kind and ID."""
     return {
         (kind, message.part(1).text()): object_fields(kind, message, show_env)
         for kind, message in messages_in(snapshot, keys)
@@ -217,14 +217,14 @@ def _changes(
 
 
 def committed_entries(state_dir: Path, is_led: bool = False) -> t.Iterator[tuple[int, Region]]:
-    """Index and sealed content of each entry that changes objects, as far as it is known to be committed; see history()."""
+    """Yield the index and sealed content of each entry that changes objects, as far as it is known to be committed; see history()."""
     for entry in committed_log(state_dir, is_led):
         if entry.type == CHANGES and len(entry.sealed):
             yield entry.index, entry.sealed
 
 
 def committed_log(state_dir: Path, is_led: bool = False) -> t.Iterator[RaftEntry]:
-    """All entries that are known to be committed, of any type."""
+    """Yield all entries that are known to be committed, of any type."""
     waiting: collections.deque[RaftEntry] = collections.deque()
     log = Log(state_dir, whole=True)
 

@@ -47,7 +47,7 @@ class PastTask:
 
 @dataclasses.dataclass
 class Lookup:
-    """What look_up() found.
+    """The tasks, host names and digests that look_up() found.
 
     Attributes:
         hostnames: By node ID, removed nodes included.
@@ -84,7 +84,7 @@ def look_up(state_dir: Path, keys: RaftKeys, service_names: t.Container[str], *,
 
 
 def last_workloads(state_dir: Path, keys: RaftKeys) -> list[tuple[Json, list[Json]]]:
-    """Each service with its tasks, in the form of the Engine API. A removed service is as it was at its removal."""
+    """Return each service with its tasks, in the form of the Engine API. A removed service is as it was at its removal."""
     services: dict[str, Json] = {}
     tasks: dict[str, dict[str, Json]] = collections.defaultdict(dict)
     removed = set()
@@ -130,7 +130,7 @@ def _task(written: Region, index: int, is_removed: bool, before: PastTask | None
 
 
 def _writes(state_dir: Path, keys: RaftKeys, is_led: bool) -> t.Iterator[tuple[int, str, str, Region]]:
-    """Index, action, kind and message of each object in the snapshot, then in the whole log. An object's last one is current."""
+    """Yield the index, action, kind and message of each object in the snapshot, then in the whole log. An object's last one is current."""
     snapshot = newest_snapshot(state_dir)
     for kind, written in messages_in(snapshot, keys):
         yield snapshot.index, "create", kind, written

@@ -94,22 +94,22 @@ class StoreChange:
 
 
 def objects_of(store: Region) -> t.Iterator[StoreObject]:
-    """The objects of a StoreSnapshot. Raises ProtobufError for an invalid message."""
+    """Yield the objects of a StoreSnapshot. Raises ProtobufError for an invalid message."""
     return (_object(kind, message) for kind, message in messages_of(store))
 
 
 def messages_of(store: Region) -> t.Iterator[tuple[str, Region]]:
-    """Kind and message of each object of a StoreSnapshot."""
+    """Yield the kind and message of each object of a StoreSnapshot."""
     return ((_IN_SNAPSHOT[number], _message(value)) for number, value in store.fields() if number in _IN_SNAPSHOT)
 
 
 def changes_of(request: Region) -> t.Iterator[StoreChange]:
-    """The changes of an InternalRaftRequest, the content of a log entry. Raises ProtobufError for an invalid message."""
+    """Yield the changes of an InternalRaftRequest, the content of a log entry. Raises ProtobufError for an invalid message."""
     return (StoreChange(action, _object(kind, message)) for action, kind, message in actions_of(request))
 
 
 def actions_of(request: Region) -> t.Iterator[tuple[str, str, Region]]:
-    """The action, object kind and object message of each change in an InternalRaftRequest."""
+    """Yield the action, object kind and object message of each change in an InternalRaftRequest."""
     for action in request.parts(2):
         verb = _ACTIONS.get(action.integer(1))
         for number, value in action.fields():
@@ -118,7 +118,7 @@ def actions_of(request: Region) -> t.Iterator[tuple[str, str, Region]]:
 
 
 def creation(kind: str, written: bytes) -> bytes:
-    """The InternalRaftRequest that creates an object, given as its message."""
+    """Return the InternalRaftRequest that creates an object, given as its message."""
     number = next(number for number, name in _IN_ACTION.items() if name == kind)
     return message((1, 1), (2, message((1, 1), (number, written))))
 
@@ -170,7 +170,7 @@ def cluster_of(message: Region) -> ClusterObject:
 
 
 def time_of(message: Region) -> str:
-    """When an object was written: Meta{updated_at=3} in its field 2, a google.protobuf.Timestamp{seconds=1}."""
+    """Return when an object was written: Meta{updated_at=3} in its field 2, a google.protobuf.Timestamp{seconds=1}."""
     seconds = message.part(2).part(3).integer(1)
     if seconds > _END_OF_YEAR_9999:
         raise ProtobufError("a timestamp is out of range")
@@ -178,7 +178,7 @@ def time_of(message: Region) -> str:
 
 
 def written_at(request: Region) -> str:
-    """When an entry of the log was written; empty if it only removes objects.
+    """Return when an entry of the log was written; empty if it only removes objects.
 
     A removal carries the object unchanged, with the time of its last update (moby/swarmkit manager/state/store/memory.go,
     tx.delete).

@@ -71,7 +71,7 @@ class PastObject:
 
 
 def past_objects(state_dir: Path, keys: RaftKeys, with_message: t.Callable[[str, str], bool]) -> dict[str, PastObject]:
-    """All objects of KINDS that the store knows, by ID.
+    """Return all objects of KINDS that the store knows, by ID.
 
     Args:
         state_dir: The state directory of a manager.

@@ -64,7 +64,7 @@ def find_point(state_dir: Path, keys: RaftKeys, at: str, *, created: str | None 
 
 
 def _index_given(state_dir: Path, keys: RaftKeys, at: str) -> int | None:
-    """The entry that a number or "before KIND/NAME" means; None for what has to be a time."""
+    """Return the log index that a number or "before KIND/NAME" means; None if `at` must be a time."""
     before = _BEFORE.fullmatch(at)
     if before:
         if not before[1]:
@@ -88,7 +88,7 @@ def _index_given(state_dir: Path, keys: RaftKeys, at: str) -> int | None:
 
 
 def _read_log(state_dir: Path, keys: RaftKeys) -> t.Iterator[LogEntry]:
-    """The committed entries, except those that are sealed with a former key."""
+    """Yield the committed entries, except those that are sealed with a former key."""
     for entry in committed_log(state_dir):
         if entry.type != CHANGES or not len(entry.sealed):
             yield LogEntry(entry.index)
@@ -141,7 +141,7 @@ def _removes(entry: LogEntry) -> bool:
 
 
 def _ambiguous_removals(dropped: t.Sequence[LogEntry], earliest: str, time: str) -> t.Iterator[AmbiguousRemoval]:
-    """The objects that exist at the cut, and that the entries after it may have removed by that time."""
+    """Yield the objects that exist at the cut, and that the entries after it may have removed by that time."""
     created = set()
     for place, entry in enumerate(dropped):
         if entry.time > time:
@@ -179,7 +179,7 @@ def _out_of_reach(entries: t.Sequence[LogEntry], time: str, first: int) -> Refus
 
 
 def removal_of(events: t.Sequence[ObjectEvent], word: str) -> int:
-    """Index of the entry that last removed an object; for a stack, that removed its first part. Pure.
+    """Find the index of the entry that last removed an object; for a stack, of the one that removed its first part. Pure.
 
     Raises:
         Refused: The log has no such removal.

@@ -26,7 +26,7 @@ class ProtobufError(ValueError):
 
 
 def varint(data: bytes, offset: int) -> tuple[int, int]:
-    """The number (0 to 2^64 - 1) that begins at that offset, and the offset of the byte after it."""
+    """Read the varint (0 to 2^64 - 1) at an offset, and return it with the offset of the next byte."""
     value = shift = 0
     for byte in data[offset : offset + _LONGEST_VARINT]:
         offset += 1
@@ -49,7 +49,7 @@ def message(*fields: tuple[int, int | bytes]) -> bytes:
 
 
 def head(number: int, length: int) -> bytes:
-    """The tag and length prefix of a length-delimited field."""
+    """Return the tag and length prefix of a length-delimited field."""
     return _number(number << 3 | _BYTES) + _number(length)
 
 
@@ -80,12 +80,12 @@ class Region:
 
     @classmethod
     def of(cls, data: bytes) -> Region:
-        """A region over bytes in memory."""
+        """Make a region over bytes in memory."""
         return cls(lambda begin, end: data[begin:end], 0, len(data))
 
     @classmethod
     def in_file(cls, file: t.BinaryIO, begin: int, end: int) -> Region:
-        """A region over part of a file, which must stay open. It does not depend on the file's current position."""
+        """Make a region over part of a file, which must stay open. It does not depend on the file's current position."""
 
         def read(begin: int, end: int) -> bytes:
             file.seek(begin)
@@ -105,14 +105,14 @@ class Region:
         return (self.read(place, min(place + _PIECE, self.end)) for place in range(self.begin, self.end, _PIECE))
 
     def text(self) -> str:
-        """Its bytes as text."""
+        """Decode the region as UTF-8."""
         try:
             return self.octets().decode("utf-8")
         except UnicodeDecodeError:
             raise ProtobufError("a string is not UTF-8") from None
 
     def fields(self) -> t.Iterator[tuple[int, int | Region]]:
-        """Number and value of each field, in the order they are written: an integer, or a region for bytes."""
+        """Yield the number and value of each field, in the order they are written: an integer, or a region for bytes."""
         place = self.begin
         while place < self.end:
             head = self.read(place, min(place + 2 * _LONGEST_VARINT, self.end))
@@ -141,22 +141,22 @@ class Region:
         return dict(self.fields())
 
     def integer(self, number: int) -> int:
-        """The value of the integer field with this number."""
+        """Return the value of the integer field with this number."""
         value = self.last.get(number, 0)
         if isinstance(value, Region):
             raise ProtobufError(f"field {number} is not a number")
         return value
 
     def part(self, number: int) -> Region:
-        """The value of the message or bytes field with this number."""
+        """Return the value of the message or bytes field with this number."""
         return _region(number, self.last.get(number, _EMPTY))
 
     def parts(self, number: int) -> t.Iterator[Region]:
-        """The values of a repeated field of messages or bytes."""
+        """Yield the values of a repeated field of messages or bytes."""
         return (_region(number, value) for found, value in self.fields() if found == number)
 
     def replaced(self, changes: t.Mapping[int, t.Sequence[int | bytes]]) -> bytes:
-        """The message with other values for some fields, by number. A field without values is left out.
+        """Return the message with other values for some fields, by number. A field without values is left out.
 
         Not for a message that has fixed-width numbers among its own fields.
         """

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import dataclasses
 
+from .. import say
+
 
 @dataclasses.dataclass(frozen=True)
 class AmbiguousRemoval:
@@ -29,12 +31,14 @@ class LogPoint:
     clock_went_back: bool = False  #: whether later entries are dated before the requested time, too
 
     def summary(self) -> list[str]:
-        """Describe it for the operator."""
+        """Describe the point and its ambiguities for the operator."""
         dated = f", last change at {self.time}" if self.time else ""
         lines = [f"Point in time: raft log entry {self.index}{dated}"]
         lines += [
-            f"AMBIGUOUS: {removal.kind[:-1]} {removal.name} is kept, but may already have been removed by the requested "
-            f"time. It was removed between {removal.earliest} and {removal.latest or 'the backup'}; Swarm does not record "
+            f"AMBIGUOUS: {removal.kind[:-1]} "
+            + (say.node(removal.name) if removal.kind == "nodes" else removal.name)
+            + " is kept, but may already have been removed by the requested time. It was removed between "
+            f"{removal.earliest} and {removal.latest or 'the backup'}; Swarm does not record "
             f"when. For the state after the removal, give {removal.index} instead of the time"
             for removal in self.ambiguous
         ]

@@ -68,7 +68,7 @@ class SalvagedSwarm:
 
 @dataclasses.dataclass(frozen=True)
 class Salvage:
-    """What can be saved of a raft store.
+    """The usable history of a damaged raft store, and what is lost.
 
     Attributes:
         snapshot: The newest intact snapshot; empty if the history begins with the first entry.
@@ -201,7 +201,7 @@ def _newest_intact_snapshot(state_dir: Path, keys: RaftKeys) -> tuple[RaftSnapsh
 
 
 def _segments_from(state_dir: Path, index: int) -> list[wal.Segment]:
-    """The segments that an engine reads after a snapshot, as far as they exist."""
+    """Return the segments that an engine reads after a snapshot, as far as they exist."""
     found: list[wal.Segment] = []
     with contextlib.suppress(BadArchive):
         found = wal.all_segments(state_dir)

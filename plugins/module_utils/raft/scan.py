@@ -45,7 +45,7 @@ class LogGap:
     cause: str
 
     def __str__(self) -> str:
-        return f"{self.path}{'' if self.offset is None else f' at offset {self.offset}'}: {self.cause}"
+        return f"{self.path}{'' if self.offset is None else f' at offset {self.offset}'}: " + self.cause
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,7 +57,7 @@ class ScannedRecord:
 
 
 def scan(segments: t.Sequence[wal.Segment]) -> t.Iterator[ScannedRecord | LogGap]:
-    """The records and gaps of these segments, in order."""
+    """Yield the records and gaps of these segments, in order."""
     chain = _Chain()
     for before, segment in zip([None, *segments], segments):
         if before is not None and segment.sequence != before.sequence + 1:
@@ -73,7 +73,7 @@ def open_damaged(path: Path) -> t.BinaryIO:
 
 
 def record_at(file: t.BinaryIO, path: Path, offset: int, size: int) -> wal.Record | None:
-    """The record in the frame at this offset, with the checksum that it claims; None if there is no such frame."""
+    """Return the record in the frame at this offset, with the checksum that it claims; None if there is no such frame."""
     length, padding = wal.frame_at(file, offset, size)
     end = offset + 8 + length + padding
     if not length or padding != -length % _ALIGNMENT or end > size:
@@ -138,7 +138,7 @@ def _scan_segment(file: t.BinaryIO, path: Path, chain: _Chain, *, is_last: bool)
 
 
 def _wrong_end(used: int, size: int, *, is_last: bool) -> str:
-    """What is wrong with a segment whose records end there. An engine preallocates the last one, and trims the others."""
+    """Say what is wrong with a segment whose records end after `used` bytes. An engine preallocates the last one, and trims the others."""
     if not used:
         return "the file has no records"
     if not is_last:

@@ -193,7 +193,7 @@ def _can_stream() -> bool:
 
 @functools.cache
 def _xsalsa20() -> t.Any:
-    """XSalsa20 of the libsodium that PyNaCl brings or uses; None when it cannot be reached."""
+    """Load XSalsa20 from the libsodium that PyNaCl brings or uses; None when it cannot be reached."""
     try:
         function = ctypes.CDLL(_sodium.__file__).crypto_stream_xsalsa20_xor_ic
     except (OSError, AttributeError):

@@ -42,7 +42,7 @@ class RaftSnapshot:
 
 
 def newest_snapshot(state_dir: Path, *, checksums: bool = True) -> RaftSnapshot:
-    """The snapshot that an engine starts from.
+    """Return the snapshot that an engine starts from.
 
     Raises:
         BadArchive: It is damaged. An engine would take an older one, if there is one.
@@ -59,19 +59,19 @@ def messages_in(snapshot: RaftSnapshot, keys: RaftKeys) -> t.Iterator[tuple[str,
 
 
 def oldest_snapshot(state_dir: Path) -> RaftSnapshot:
-    """The oldest snapshot that an engine has kept. Raises BadArchive when it is damaged."""
+    """Return the oldest snapshot that an engine has kept. Raises BadArchive when it is damaged."""
     name = min(filter(_NAME.fullmatch, names(state_dir / SNAPSHOTS)), default="")
     return checked_snapshot(state_dir / SNAPSHOTS / name) if name else RaftSnapshot()
 
 
 def snapshots(state_dir: Path) -> dict[int, Path]:
-    """The snapshots of a state directory by index, according to their file names. Checksums are not verified."""
+    """Return the snapshots of a state directory by index, according to their file names. Checksums are not verified."""
     found = filter(None, map(_NAME.fullmatch, names(state_dir / SNAPSHOTS)))
     return {int(name[2], 16): state_dir / SNAPSHOTS / name[0] for name in found}
 
 
 def newest_snapshot_index(state_dir: Path) -> int:
-    """The index of the newest snapshot according to its file name; 0 if there is none."""
+    """Return the index of the newest snapshot according to its file name; 0 if there is none."""
     return max(snapshots(state_dir), default=0)
 
 
@@ -114,7 +114,7 @@ def _newest_name(state_dir: Path) -> str:
 
 
 def checked_snapshot(path: Path, *, checksums: bool = True) -> RaftSnapshot:
-    """The snapshot in a file. Raises BadArchive when it is damaged."""
+    """Return the snapshot in a file. Raises BadArchive when it is damaged."""
     with locate_errors(path, what="it is malformed or truncated"), open(path, "rb") as file:
         whole = Region.in_file(file, 0, path.stat().st_size)
         expected = whole.integer(1)

@@ -140,7 +140,7 @@ class _Field:
 
 @functools.cache
 def _messages() -> dict[str, dict[int, _Field]]:
-    """The fields of each message by number."""
+    """Return the fields of each message by number."""
     found: dict[str, dict[int, _Field]] = {}
     for line in _MESSAGES.replace("\n    ", " ").split("\n"):
         message, dummy, fields = line.partition(":")
@@ -152,7 +152,7 @@ def _messages() -> dict[str, dict[int, _Field]]:
 
 
 def fields_of(kind: str, spec: Region, show_env: t.Container[str] = ()) -> dict[str, Value]:
-    """The fields of a spec by their path, such as `labels.stage` or `mounts./data.source`.
+    """Return the fields of a spec by their path, such as `labels.stage` or `mounts./data.source`.
 
     Fields that have their default are left out, except choices and counts. A name that occurs again gets `#2`, `#3` and so on.
 
@@ -169,7 +169,7 @@ def fields_of(kind: str, spec: Region, show_env: t.Container[str] = ()) -> dict[
 
 
 def object_fields(kind: str, message: Region, show_env: t.Container[str] = ()) -> dict[str, Value]:
-    """The fields of an object's spec, and what an operator changes outside the spec (moby/swarmkit api/objects.proto)."""
+    """Return the fields of an object's spec, and what an operator changes outside the spec (moby/swarmkit api/objects.proto)."""
     found = fields_of(kind, message.part(3), show_env)
     if kind == "nodes":  # The Engine API lacks this field, so any update of a node resets it, without an effect.
         found.pop("membership", None)
@@ -191,7 +191,7 @@ def object_fields(kind: str, message: Region, show_env: t.Container[str] = ()) -
 def changed_fields(
     before: t.Mapping[str, Value], after: t.Mapping[str, Value]
 ) -> dict[str, tuple[Value | None, Value | None]]:
-    """The old and the new value of each field that differs. `order` lists the fields that have only changed places."""
+    """Return the old and the new value of each field that differs. `order` lists the fields that have only changed places."""
     paths = [path for path in {**after, **before} if before.get(path) != after.get(path)]
     changes: dict[str, tuple[Value | None, Value | None]] = {}
     for path in paths:
@@ -271,7 +271,7 @@ def _is_public(field: _Field, name: str, value: str) -> bool:
 
 
 def _inner(field: _Field, region: Region, position: int) -> tuple[str, dict[str, Value]]:
-    """The path and the fields of a message in a field."""
+    """Return the path and the fields of a message in a field."""
     inner = _unique(_read(field.type, region))
     if not field.several:
         return field.name, inner

@@ -24,18 +24,7 @@ from .objects import ClusterObject, StoreChange, StoreObject, changes_of, object
 from .protobuf import ProtobufError, Region
 from .seal import RaftKeys, require_library
 from .snapshot import newest_snapshot
-from .wal import (
-    ENTRY,
-    HARD_STATE,
-    METADATA,
-    SNAPSHOT,
-    Record,
-    damage_error,
-    locate_errors,
-    names,
-    records,
-    segments_from,
-)
+from .wal import ENTRY, HARD_STATE, METADATA, SNAPSHOT, Record, damage_error, locate_errors, records, segments_from
 
 #: Types of an entry: what is in the swarm, or who belongs to its managers.
 CHANGES = 0
@@ -125,7 +114,7 @@ class RaftContents:
         return keys
 
     def of_kind(self, kind: str) -> list[StoreObject]:
-        """The objects of one kind that the Engine API shows too, by ID."""
+        """Return the objects of one kind that the Engine API shows too, by ID."""
         return [found for found in self.objects if found.kind == kind and not found.facts.get("predefined")]
 
 
@@ -196,7 +185,7 @@ class Log:
                             yield entry
 
     def _take(self, record: Record) -> RaftEntry | None:
-        """Take note of a record, and return the entry in it."""
+        """Update the position of the log from a record, and return the entry in that record, if any."""
         data = Region.of(record.data)
         if record.type == METADATA:
             member = RaftMember.of(data)
@@ -222,7 +211,7 @@ class Log:
         return None
 
     def position(self) -> RaftPosition:
-        """The position of the log, once all entries have been read."""
+        """Return the position of the log, once all entries have been read."""
         last = self._segments[-1].path
         snapshot = self.snapshot.index
         if self._member is None:
@@ -247,13 +236,13 @@ class Log:
         )
 
     def _warnings(self, last: Path) -> t.Iterator[str]:
-        """Warnings about anomalies in the files of the store."""
+        """Warn about anomalies in the files of the store."""
         size = last.stat().st_size
         if size < wal.SEGMENT_SIZE:
             cause = "the copy was truncated between two frames, or an engine repaired the log before"
             yield say.text("{} has {} bytes, but an engine preallocates {}: {}", last, size, wal.SEGMENT_SIZE, cause)
         for directory in (self._state_dir / WAL, self._state_dir / SNAPSHOTS):
-            for name in names(directory):
+            for name in wal.names(directory):
                 if name.endswith(".broken"):
                     path = directory / name
                     yield say.text("{} is left from earlier damage, at which an engine may have dropped changes", path)
@@ -277,7 +266,7 @@ def position(state_dir: Path, *, checksums: bool = True) -> RaftPosition:
 
 
 def contents(state_dir: Path, keys: RaftKeys) -> RaftContents:
-    """Like position(), but also decrypt every record and return the store's content.
+    """Verify and decrypt a manager's raft store, and return its content.
 
     Raises:
         BadArchive: As position() does; or a record does not open, or does not parse, or there is no swarm in the store.
@@ -361,7 +350,7 @@ class _StoreReplay:
 
 
 def _changes(kind: int, plain: Region) -> t.Iterator[StoreChange | _MemberChange]:
-    """What an entry does: an InternalRaftRequest, or raftpb.ConfChange{type=2, node_id=3, context=4}."""
+    """Yield the changes in an entry: an InternalRaftRequest, or raftpb.ConfChange{type=2, node_id=3, context=4}."""
     if kind == CHANGES:
         yield from changes_of(plain)
     elif kind != MEMBERS:

@@ -16,7 +16,7 @@ _RATIO_KEY = bytes([5 << 3 | 5])
 
 
 def with_update_config(spec: bytes, config: t.Mapping[str, t.Any] | None) -> bytes:
-    """A ServiceSpec{update=6} with an UpdateConfig in the form of the Engine API, or with none."""
+    """Return a ServiceSpec{update=6} with an UpdateConfig in the form of the Engine API, or with none."""
     return Region.of(spec).replaced({6: [_encoded(config)] if config else []})
 
 

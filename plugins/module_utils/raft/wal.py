@@ -65,7 +65,7 @@ class Segment:
 
 
 def segments_from(state_dir: Path, index: int | None) -> list[Segment]:
-    """The segments that an engine reads when its snapshot is at `index`, in order and without a gap; all of them for None."""
+    """Return the segments that an engine reads when its snapshot is at `index`, in order and without a gap; all of them for None."""
     found = all_segments(state_dir)
     index = found[0].index if index is None else index
     first = max((place for place, segment in enumerate(found) if segment.index <= index), default=None)
@@ -82,7 +82,7 @@ def segments_from(state_dir: Path, index: int | None) -> list[Segment]:
 
 
 def newest_entry(state_dir: Path) -> tuple[int, int]:
-    """Term and index of the newest entry that an engine has written, also while it runs; term 0 in a new segment.
+    """Return the term and index of the newest entry that an engine has written, also while it runs; term 0 in a new segment.
 
     It verifies no checksums and reads only the frame headers, so it is cheap enough for polling, whatever the size of
     the store. An entry that is only half written yet raises BadArchive.
@@ -123,7 +123,7 @@ def wait_for_entry(state_dir: Path, index: int, *, attempted: str, timeout: floa
 
 
 def all_segments(state_dir: Path) -> list[Segment]:
-    """All segments of the WAL in order, at least one."""
+    """Return all segments of the WAL in order, at least one."""
     matches = [match for match in map(_NAME.fullmatch, names(state_dir / WAL)) if match]
     if not matches:
         raise damage_error(state_dir / WAL, f"there is no .wal file: {NO_WAL}")
@@ -179,7 +179,7 @@ def records(segment: Segment, *, crc: int, is_last: bool, checksums: bool = True
 
 
 def names(directory: Path) -> list[str]:
-    """The names in a directory in order; none when it does not exist."""
+    """Return the names in a directory in order; none when it does not exist."""
     try:
         return sorted(os.listdir(directory))
     except (FileNotFoundError, NotADirectoryError):
@@ -187,7 +187,7 @@ def names(directory: Path) -> list[str]:
 
 
 def damage_error(path: Path, cause: str, offset: int | None = None) -> BadArchive:
-    """The error that says what is wrong with a file of the raft store, and where."""
+    """Build the error that says what is wrong with a file of the raft store, and where."""
     where = "" if offset is None else f" at offset {offset}"
     remedy = "Use another backup; for a copy of a running manager, copy it again"
     return BadArchive(say.text("read {}{}", path, where), cause, remedy, path=str(path), offset=offset)
@@ -201,18 +201,18 @@ def locate_errors(path: Path, offset: int | None = None, what: str = "it cannot 
     except ProtobufError as error:
         raise damage_error(path, f"{what}: {error}", offset) from None
     except OSError as error:
-        raise damage_error(path, str(error), offset) from error
+        raise damage_error(path, say.quoted(error), offset) from error
 
 
 def frame_at(file: t.BinaryIO, offset: int, size: int) -> tuple[int, int]:
-    """The lengths of the record and of its padding in the frame at this offset; 0 if no frame begins there."""
+    """Return the lengths of the record and of its padding in the frame at this offset; 0 if no frame begins there."""
     file.seek(offset)
     head = int.from_bytes(file.read(8), "little") if offset + 8 <= size else 0
     return head & ((1 << 56) - 1), (head >> 56) & 7 if head >> 63 else 0
 
 
 def parse_record(record: Region) -> tuple[int, int, bytes]:
-    """Type, checksum and data of walpb.Record{type=1, crc=2, data=3}."""
+    """Return the type, checksum and data of walpb.Record{type=1, crc=2, data=3}."""
     if len(record) > _LARGEST_RECORD:
         raise ProtobufError(f"it is larger than {_LARGEST_RECORD >> 20} MiB")
     if list(record.last) not in ([1, 2], [1, 2, 3]):
@@ -224,7 +224,7 @@ def parse_record(record: Region) -> tuple[int, int, bytes]:
 
 
 def first_data(file: t.BinaryIO, offset: int) -> int | None:
-    """The offset of the first byte from there on that is not zero; None when only zeros follow, as preallocated."""
+    """Return the offset of the first byte from there on that is not zero; None when only zeros follow, as preallocated."""
     file.seek(offset)
     for chunk in sparse_chunks_of(file):
         if not is_zeros(chunk):

@@ -113,7 +113,7 @@ def api_service(service: Region) -> Json:
 
 
 def _container(container: Region) -> Json:
-    """Commands may hold passwords, and only their first word tells a job from a server."""
+    """Read a ContainerSpec. Commands may hold passwords, so only their first word is kept: it tells a job from a server."""
 
     def first_word(parent: Region, number: int) -> list[str]:
         return [word.octets().decode(errors="replace") for word in parent.parts(number)][:1]
@@ -184,12 +184,12 @@ def api_node(node: Region) -> Json:
 
 
 def environment_of(service: Region) -> list[str]:
-    """The variables of a service, as `NAME=VALUE`. They may be secret."""
+    """Return the variables of a service, as `NAME=VALUE`. They may be secret."""
     return [entry.octets().decode(errors="replace") for entry in service.part(3).part(2).part(1).parts(5)]
 
 
 def version_of(stored: Region) -> int:
-    """The raft index of an object's last change."""
+    """Return the raft index of an object's last change."""
     return stored.part(2).part(1).integer(1)
 
 

@@ -87,17 +87,17 @@ def describe(pem: bytes) -> Certificate:
 
 
 def issued(pem: bytes) -> str:
-    """When the first certificate of a file becomes valid. Swarm backdates a new root CA by five minutes."""
+    """Return when the first certificate of a file becomes valid. Swarm backdates a new root CA by five minutes."""
     return _iso(_load(pem)[0], "not_valid_before")
 
 
 def expires(pem: bytes) -> str:
-    """When the first certificate of a file expires, as ISO 8601 in UTC."""
+    """Return when the first certificate of a file expires, as ISO 8601 in UTC."""
     return _iso(_load(pem)[0], "not_valid_after")
 
 
 def digest(pem: bytes) -> str:
-    """Hexadecimal SHA-256 of the DER form of the first certificate of a file. Needs no library."""
+    """Return the hexadecimal SHA-256 of the DER form of the first certificate of a file. Needs no library."""
     return hashlib.sha256(_blocks(pem)[0]).hexdigest()
 
 
@@ -244,7 +244,7 @@ def _sign(
 
 
 def _blocks(pem: bytes) -> list[bytes]:
-    """The DER form of each certificate of a file."""
+    """Return the DER form of each certificate of a file."""
     try:
         found = [base64.b64decode(b"".join(body.split()), validate=True) for body in _PEM.findall(pem)]
     except binascii.Error:
@@ -255,7 +255,7 @@ def _blocks(pem: bytes) -> list[bytes]:
 
 
 def _load(pem: bytes) -> list[t.Any]:
-    """The certificates of a file, at least one."""
+    """Return the certificates of a file, at least one."""
     require_cryptography(_READ)
     try:
         found = [x509.load_der_x509_certificate(der) for der in _blocks(pem)]
@@ -271,7 +271,7 @@ def _iso(certificate: t.Any, attribute: str) -> str:
 
 
 def _moment(certificate: t.Any, attribute: str) -> t.Any:
-    """A date of validity. cryptography 42 deprecated the attributes without time zone."""
+    """Read the start or the end of a certificate's validity. cryptography 42 deprecated the attributes without time zone."""
     return getattr(certificate, attribute + "_utc", None) or getattr(certificate, attribute)
 
 

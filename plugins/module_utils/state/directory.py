@@ -18,6 +18,7 @@ import tempfile
 import time
 from pathlib import Path
 
+from .. import say
 from ..errors import BadArchive, Refused
 from ..file_names import SNAPSHOTS, WORKER
 from ..host.disk import require_room, room, sync_directory, sync_tree, write_with_holes
@@ -26,6 +27,7 @@ from ..host.mounts import mount_points
 
 #: Folders of ours beside the state directory. Whatever has this prefix and is not in use was left by a killed run.
 _WORK_PREFIX = ".quorate-swarm-"
+SET_STATE_DIRECTORY = say.text("Set {} to this engine's state directory", say.option("state_directory"))
 
 
 def utc_stamp(now: float | None = None) -> str:
@@ -50,7 +52,7 @@ class StateDir:
         return next(self.path.rglob("*"), None) is not None
 
     def size(self) -> int:
-        """Bytes of all files, without the preallocated *.tmp files that a copy leaves out."""
+        """Return the number of bytes of all files, without the preallocated *.tmp files that a copy leaves out."""
         total = 0
         for path in self.path.rglob("*"):
             with contextlib.suppress(FileNotFoundError):  # a running engine may remove a file meanwhile
@@ -59,14 +61,14 @@ class StateDir:
         return total
 
     def snapshot_size(self) -> int:
-        """Bytes of the newest raft snapshot, which a manager that joins is sent as a whole; 0 without one."""
+        """Return the number of bytes of the newest raft snapshot, which a manager that joins is sent as a whole; 0 without one."""
         for path in sorted((self.path / SNAPSHOTS).glob("*.snap"), reverse=True):
             with contextlib.suppress(FileNotFoundError):  # a running engine may remove an old one meanwhile
                 return path.stat().st_size
         return 0
 
     def free(self) -> int:
-        """Bytes that are free on its file system."""
+        """Return the number of bytes that are free on its file system."""
         return shutil.disk_usage(self.path).free
 
     def create_work_folder(self, purpose: str) -> Path:
@@ -106,12 +108,11 @@ class StateDir:
         return removed
 
     def room(self) -> int:
-        """Bytes that a copy beside the state directory may take."""
+        """Return the number of bytes that a copy beside the state directory may take."""
         try:
             return room(self.path.parent)
         except OSError as error:
-            remedy = "Set state_directory to this engine's state directory"
-            raise Refused(f"copy the swarm state beside {self.path}", str(error), remedy) from error
+            raise Refused(f"copy the swarm state beside {self.path}", say.quoted(error), SET_STATE_DIRECTORY) from error
 
     def require_room(self, archives: Path | None = None) -> None:
         """Raise Refused unless there is space for a copy of the directory and for its archive, which is no larger.
@@ -136,7 +137,7 @@ class StateDir:
             raise Refused(
                 f"replace the swarm state in {self.path}",
                 f"it is {kind}, so it cannot be renamed",
-                "Set state_directory to the real directory, or mount its parent instead",
+                say.text("Set {} to the real directory, or mount its parent instead", say.option("state_directory")),
             )
 
     def copy_ahead(self, target: Path) -> None:
@@ -230,7 +231,7 @@ class StateDir:
             sync_directory(self.path.parent)
 
     def put_back_commands(self, new: Path, aside: Path) -> list[str]:
-        """put_back as shell commands, for the dead man's switch, which also remove the work folder."""
+        """Return shell commands for the dead man's switch that do what put_back() does, and remove the work folder."""
         here, gone, old = (shlex.quote(str(path)) for path in (self.path, new, aside))
         work = shlex.quote(str(new.parent))
         parent = shlex.quote(str(self.path.parent))

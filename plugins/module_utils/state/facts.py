@@ -190,7 +190,7 @@ class SharedReading:
         self._sound: dict[Path, StateFacts] = {}
 
     def read(self, directory: Path, *, with_raft: bool, live: bool = False) -> StateFacts:
-        """Like read_state(). A result with problems is never reused, because a write in progress may have caused them."""
+        """Call read_state(), or reuse its last result. A result with problems is never reused, because a write in progress may have caused them."""
         if directory in self._sound:
             return self._sound[directory]
         facts = read_state(directory, live=live, with_raft=with_raft)
@@ -221,7 +221,9 @@ class _Reader:
             if name in REQUIRED:
                 self._add(name, f"it is missing: {REQUIRED[name]}")
         except OSError as error:
-            self._add(name, error.strerror or str(error), "Check the permissions; state directories belong to root")
+            self._add(
+                name, say.quoted(error.strerror or error), "Check the permissions; state directories belong to root"
+            )
         except SwarmError as error:
             self._add(name, error.cause, error.remedy, type(error))
         return None
@@ -331,7 +333,7 @@ def parse_known_managers(data: bytes) -> tuple[tuple[str, str], ...]:
 
 
 def read_cluster_id(directory: Path) -> str | None:
-    """The ID of the cluster a state directory belongs to; None when there is no certificate that says so."""
+    """Return the ID of the cluster a state directory belongs to; None when there is no certificate that says so."""
     try:
         return certificates.describe((directory / NODE_CERTIFICATE).read_bytes()).cluster_id
     except (SwarmError, OSError):
@@ -339,7 +341,7 @@ def read_cluster_id(directory: Path) -> str | None:
 
 
 def read_network_settings(directory: Path) -> NetworkSettings | None:
-    """The network settings in a state directory; None when docker-state.json is missing or damaged."""
+    """Return the network settings in a state directory; None when docker-state.json is missing or damaged."""
     state = _Reader(directory).file(DOCKER_STATE, parse_docker_state)
     return None if state is None else NetworkSettings.from_docker_state(state)
 

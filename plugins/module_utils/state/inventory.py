@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .. import say
 from ..address import host_of
 from ..errors import BadArchive
 
@@ -55,7 +56,7 @@ def inventory_of_store(contents: RaftContents, *, sizes: bool = False) -> dict[s
 
 
 def uncommitted_facts(contents: RaftContents) -> list[dict[str, t.Any]]:
-    """The changes that a forced new cluster would lose."""
+    """Return the changes that a forced new cluster would lose."""
     return [
         {
             "action": change.action,
@@ -80,16 +81,17 @@ def problems_of(contents: RaftContents, before: ObjectsByKind, after: ObjectsByK
         copied = {entry["id"]: entry["version"] for entry in inventory[kind]}
         later = {entry["id"]: entry.get("version") for entry in (before if after is None else after)[kind]}
         for entry in before[kind]:
-            name = " ".join(filter(None, (kind[:-1], entry.get("name") or entry.get("hostname"), f"({entry['id']})")))
+            name = " ".join(filter(None, (kind[:-1], entry.get("name"), f"({entry['id']})")))
+            name = "node " + say.node(entry["hostname"], entry["id"]) if entry.get("hostname") else name
             version = copied.get(entry["id"])
             least = entry.get("version", 0)
             most = later.get(entry["id"])
             if entry["id"] in later and version is None:
-                problems.append(f"the {name} is missing")
+                problems.append(say.text("the {} is missing", name))
             elif entry["id"] in later and (
                 version < least or (after is not None and most is not None and version > most)
             ):
-                problems.append(f"the {name} has version {version} instead of {most or least}")
+                problems.append(say.text("the {} has version {} instead of {}", name, version, most or least))
     return problems
 
 
@@ -119,5 +121,5 @@ def require_manifest(manifest: t.Mapping[str, t.Any], contents: RaftContents, *,
     """Raise BadArchive, listing every difference, unless a raft store matches its manifest."""
     problems = manifest_problems(manifest, contents)
     if problems:
-        cause = f"its raft store does not match its manifest: {'; '.join(problems)}"
+        cause = "its raft store does not match its manifest: " + say.join("; ", problems)
         raise BadArchive(attempted, cause, "A part of it was lost or replaced; use another archive", problems=problems)

@@ -14,6 +14,7 @@ import contextlib
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import BadArchive, MissingLibrary, PermissionDenied, Refused, SwarmError
 from ..file_names import NODE_KEY
 from ..host.disk import replace_file
@@ -22,6 +23,7 @@ from ..raft.objects import changes_of
 from ..raft.salvage import salvage
 from ..raft.seal import DecryptionFailed, RaftKeys
 from . import node_keys
+from .directory import SET_STATE_DIRECTORY
 
 #: The copy, beside the state directory: an engine may empty that (docs/development/swarm_behaviour.md, Unlock).
 _COPY = "quorate-swarm-node.key"
@@ -34,7 +36,7 @@ NOT_STORED = (
 
 
 def read_key_file(path: Path) -> bytes:
-    """The content of swarm-node.key.
+    """Return the content of swarm-node.key.
 
     Raises:
         PermissionDenied: This user may not read it.
@@ -43,17 +45,14 @@ def read_key_file(path: Path) -> bytes:
     try:
         return path.read_bytes()
     except PermissionError:
-        raise PermissionDenied(
-            f"read {path}", "this user has no permission to read it", "Run the task with become"
-        ) from None
+        cause = "this user has no permission to read it"
+        raise PermissionDenied(f"read {path}", cause, "Run the task with become") from None
     except OSError as error:
-        raise Refused(
-            f"read {path}", error.strerror or str(error), "Set state_directory to this engine's state directory"
-        ) from None
+        raise Refused(f"read {path}", say.quoted(error.strerror or error), SET_STATE_DIRECTORY) from None
 
 
 def keep(state_directory: Path, *, sealed: bool = True) -> bool:
-    """Copy the key file beside the state directory, but only if it is encrypted, or only if it is not.
+    """Copy the key file beside the state directory, if whether it is encrypted equals `sealed`.
 
     Returns: whether the copy changed.
 
@@ -67,7 +66,7 @@ def keep(state_directory: Path, *, sealed: bool = True) -> bool:
     try:
         replace_file(path, content)
     except OSError as error:
-        raise Refused(f"write {path}", error.strerror or str(error), "Free space on that file system") from None
+        raise Refused(f"write {path}", say.quoted(error.strerror or error), "Free space on that file system") from None
     return True
 
 

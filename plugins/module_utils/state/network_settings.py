@@ -24,11 +24,11 @@ class NetworkSettings:
 
     @classmethod
     def from_docker_state(cls, state: t.Mapping[str, t.Any]) -> NetworkSettings:
-        """The settings in docker-state.json, where the engine has resolved interface names to addresses."""
+        """Return the settings in docker-state.json, where the engine has resolved interface names to addresses."""
         return cls(*(str(state.get(key) or "") for key in ("AdvertiseAddr", "ListenAddr", "DataPathAddr")))
 
     def as_request(self) -> dict[str, str]:
-        """The fields of a request to create or join a swarm."""
+        """Return the fields of a request to create or join a swarm."""
         return {
             "AdvertiseAddr": self.advertise_address,
             "ListenAddr": self.listen_address or "0.0.0.0:2377",
@@ -113,7 +113,7 @@ class Relocation:
 
 
 def new_raft_address(raft_address: str, given: NetworkSettings, own: OwnAddresses, *, attempted: str) -> str:
-    """The `IP:port` of a manager that may move: the given one, else its present one if that leads here, else the host's.
+    """Choose a manager's raft `IP:port`: the given one, else its present one if that leads here, else the host's.
 
     Raises:
         Refused: The given address does not lead to the host, or the host has several.
@@ -143,7 +143,7 @@ def relocation_of(
     *,
     attempted: str,
 ) -> Relocation | None:
-    """Fit the settings of a manager to a host, where its raft address `previous` is to be `address`.
+    """Choose a manager's network settings on this host, where its raft address changes from `previous` to `address`.
 
     Returns: None if the address stays, and the host has all that the engine binds to.
 
@@ -191,7 +191,7 @@ def _is_foreign(listen_host: str, own_addresses: t.Container[str]) -> bool:
 
 
 def _split(address: str) -> tuple[str, str]:
-    """The address or interface, and the port, which is empty when none is given."""
+    """Split an address or interface from its port, which is empty when none is given."""
     match = re.fullmatch(r"(\[.*\]|[^:]*):(\d+)", address)
     return (match[1].strip("[]"), match[2]) if match else (address.strip("[]"), "")
 

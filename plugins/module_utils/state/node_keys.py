@@ -20,6 +20,7 @@ import hashlib
 import re
 import typing as t
 
+from .. import say
 from ..errors import BadArchive, WrongKey
 from ..parsing import keys as key_texts
 from ..raft.protobuf import Region
@@ -94,7 +95,7 @@ def parse_unlock_keys(texts: t.Sequence[str]) -> list[bytes]:
 
 
 def unlock_key_text(key: bytes) -> str:
-    """An unlock key as `docker swarm unlock-key` prints it. A secret."""
+    """Format an unlock key as `docker swarm unlock-key` prints it. The result is a secret."""
     return key_texts.PREFIX + base64.b64encode(key).decode("ascii").rstrip("=")
 
 
@@ -152,11 +153,13 @@ def fitting_key(
         if opens(node_key, key):
             return key
     tried = [fingerprint(key) for key in keys]
-    offered = f"none of these keys matches: {', '.join(tried)}" if tried else "no unlock key was given"
+    offered = (
+        "none of these keys matches: " + say.join(", ", map(say.key, tried)) if tried else "no unlock key was given"
+    )
     raise WrongKey(
         attempted,
-        f"the swarm is autolocked, and {offered}",
-        f"Add the key with fingerprint {wanted} to unlock_keys"
+        "the swarm is autolocked, and " + offered,
+        say.text("Add the key with fingerprint {} to {}", say.key(wanted), say.option("unlock_keys"))
         if wanted
         else "Add the key that was current when this manager was last connected: the swarm's key, or an earlier one",
         fingerprints=tried,
@@ -186,7 +189,7 @@ def open_node_key(node_key: NodeKey, key: bytes) -> bytes:
 
 
 def raft_keys(node_key: NodeKey, key: bytes | None = None) -> RaftKeys:
-    """The keys of the raft store. The unlock key is needed for a sealed node key only."""
+    """Return the keys of the raft store. The unlock key is needed for a sealed node key only."""
     deks = _open_deks(node_key, key or b"")
     if not deks:
         raise BadArchive(_OPEN, "it has no raft-dek, so the raft store cannot be decrypted", "Use another backup")
@@ -200,7 +203,7 @@ def raft_key_fingerprint(node_key: NodeKey, key: bytes | None = None) -> str:
 
 
 def public_key(node_key: NodeKey, key: bytes | None = None) -> bytes:
-    """The public half (SubjectPublicKeyInfo, DER), to compare with the node certificate's."""
+    """Return the public key (SubjectPublicKeyInfo, DER), to compare with the node certificate's."""
     if node_key.sealed:
         _open_deks(node_key, key or b"")
     public: bytes = (
@@ -212,7 +215,7 @@ def public_key(node_key: NodeKey, key: bytes | None = None) -> bytes:
 
 
 def _open_deks(node_key: NodeKey, key: bytes) -> dict[str, bytes]:
-    """The keys of the raft store by header name, opened with the unlock key where they are sealed."""
+    """Return the keys of the raft store by header name, opened with the unlock key where they are sealed."""
     records = {name: base64.b64decode(node_key.headers[name]) for name in _DEKS if name in node_key.headers}
     if not node_key.sealed:
         return {name: record[2:] for name, record in records.items()}
@@ -223,11 +226,12 @@ def _open_deks(node_key: NodeKey, key: bytes) -> dict[str, bytes]:
     except (DecryptionFailed, ValueError):  # which another length of the key is
         name = fingerprint(key)
         remedy = "Use the unlock key that was current on this manager when the backup was made"
-        raise WrongKey(_OPEN, f"the unlock key {name} does not match", remedy, fingerprint=name) from None
+        cause = say.text("the unlock key {} does not match", say.key(name))
+        raise WrongKey(_OPEN, cause, remedy, fingerprint=name) from None
 
 
 def _private_key(node_key: NodeKey, key: bytes | None) -> t.Any:
-    """The private key object. DER, for cryptography before 42 cannot read a PEM block with such headers."""
+    """Load the private key. It is passed as DER, because cryptography before 42 cannot read a PEM block with such headers."""
     require_cryptography(_OPEN)
     try:
         return serialization.load_der_private_key(node_key.body, password=key if node_key.sealed else None)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a host remembers between leaving its swarm and the end of its rejoin.
+"""Store a host's node ID, addresses and attached containers from its leave until the end of its rejoin.
 
 Leaving empties the state directory, so the record is a file beside it. A run that follows an interrupted one continues from it.
 """
@@ -13,6 +13,7 @@ import json
 import typing as t
 from pathlib import Path
 
+from .. import say
 from ..errors import Refused
 from ..host.disk import replace_file
 from ..host.files import translate_os_errors
@@ -55,7 +56,7 @@ def read(state_directory: Path) -> RejoinRecord | None:
     except FileNotFoundError:
         return None
     except OSError as error:
-        raise Refused(f"read {path}", error.strerror or str(error), "Run the task with become") from error
+        raise Refused(f"read {path}", say.quoted(error.strerror or error), "Run the task with become") from error
     except (ValueError, KeyError, TypeError) as error:
         remedy = "Remove the file, and set the addresses of this host in the inventory"
         raise Refused(f"read {path}", "the file is damaged", remedy) from error

@@ -19,7 +19,7 @@ from .network_settings import Relocation
 
 
 def raft_address(facts: StateFacts) -> str:
-    """A manager's `IP:port` by its raft store, if that was decoded. state.json may be missing or out of date."""
+    """Return a manager's `IP:port` by its raft store, if that was decoded. state.json may be missing or out of date."""
     members = facts.contents.members if facts.contents else ()
     return next((member.address for member in members if member.node_id == facts.node_id), facts.address or "")
 

@@ -36,12 +36,12 @@ def resume(directory: Path) -> None:
 
 
 def suspended_quarantines(directory: Path) -> list[Path]:
-    """The originals that a repair has moved aside before it was interrupted, oldest first."""
+    """Return the state directories that a repair has moved aside before it was interrupted, oldest first."""
     return sorted(path.parent for path in directory.parent.glob(f"{directory.name}.quarantine-*/{SUSPENDED}"))
 
 
 def current_state(directory: Path) -> Path:
-    """Where the state is. After a power cut between the two renames of a swap, it is still in its quarantine.
+    """Return the directory that has the state. After a power cut between the two renames of a swap, that is its quarantine.
 
     A directory with a node key or a raft store is newer than any quarantine, however damaged it is.
     """

@@ -14,6 +14,8 @@ import struct
 import typing as t
 from pathlib import Path
 
+from .. import say
+
 _MAGIC = 0xED0CDAED
 _BRANCH = 0x01
 _LEAF = 0x02
@@ -46,7 +48,7 @@ class _Meta:
 
 
 def task_database_damage(path: Path) -> str:
-    """What is wrong with the database; empty if nothing is. An engine replaces a missing or empty file by itself."""
+    """Say what is wrong with the database; empty if nothing is. An engine replaces a missing or empty file by itself."""
     try:
         size = path.stat().st_size
         with open(path, "rb", buffering=0) as file:
@@ -54,7 +56,7 @@ def task_database_damage(path: Path) -> str:
     except FileNotFoundError:
         return ""
     except OSError as error:
-        return error.strerror or str(error)
+        return say.quoted(error.strerror or error)
 
 
 def _lasting_damage(file: t.BinaryIO, path: Path) -> str:
@@ -117,7 +119,7 @@ def _check_pages(file: t.BinaryIO, meta: _Meta, size: int) -> None:
 
 
 def _children(page: bytes) -> t.Iterator[int]:
-    """The pages below a branch, or the roots of the buckets in a leaf. A small bucket lies inline, with the root 0."""
+    """Yield the pages below a branch, or the roots of the buckets in a leaf. A small bucket lies inline, with the root 0."""
     dummy, kind, count, dummy = _PAGE.unpack_from(page)
     for place in range(_PAGE.size, _PAGE.size + count * _LEAF_ELEMENT.size, _LEAF_ELEMENT.size):
         if kind == _BRANCH:

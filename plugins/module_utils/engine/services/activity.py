@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a service should be doing, and whether it does, by its spec and its task history. Pure, apart from the clock.
+"""Classify a service as running, idle, stopped or failing, by its spec and its task history. Pure, apart from the clock.
 
 A task that ends gets the desired state `shutdown`. If the restart policy allows a successor, that waits out the restart
 delay with the desired state `ready` (moby/swarmkit manager/orchestrator/restart).
@@ -91,17 +91,17 @@ def is_presumed_one_shot(spec: Json, tasks: t.Iterable[Task]) -> bool:
 
 
 def idle_count(spec: Json, tasks: t.Iterable[Task]) -> int:
-    """The number of slots, or nodes of a global service, that are not expected to have a running task."""
+    """Return the number of slots, or nodes of a global service, that are not expected to have a running task."""
     return sum(_of_position(spec, history).is_idle for history in _positions(spec, tasks))
 
 
 def unreplaced_tasks(spec: Json, tasks: t.Iterable[Task]) -> list[Task]:
-    """The tasks that have exited, and for which the restart policy starts no successor."""
+    """Return the tasks that have exited, and for which the restart policy starts no successor."""
     return [task for task in _without_successor(spec, tasks) if task.state in ("complete", "failed")]
 
 
 def abandoned_tasks(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
-    """The tasks of a server that Swarm leaves down, however they have ended.
+    """Return the ended tasks of a server that Swarm does not replace, whatever their exit status.
 
     Of a global service, they include those on nodes that may no longer run it.
     """
@@ -123,7 +123,7 @@ def may_have_finished(spec: Json, tasks: t.Sequence[Task]) -> bool:
 
 
 def resting_tasks(spec: Json, tasks: t.Sequence[Task]) -> list[Task]:
-    """The tasks of a job that wait out its restart delay, which may last for days. No operation waits for them."""
+    """Return the tasks of a job that wait out its restart delay, which may last for days. No operation waits for them."""
     waiting = [task for task in tasks if task.desired == "ready" and is_active(task)]
     return waiting if waiting and runs_to_completion(spec, tasks) else []
 
@@ -143,7 +143,7 @@ def _outcomes(history: t.Iterable[Task]) -> list[str]:
 
 
 def _of_position(spec: Json, history: t.Sequence[Task]) -> Activity:
-    """Judge one slot, or one node of a global service. `history` begins with its current task."""
+    """Classify one slot, or one node of a global service. `history` begins with its current task."""
     current = history[0]
     purpose = purpose_of(spec)
     last_outcome = next(iter(_outcomes(history)), "")
@@ -165,7 +165,7 @@ def _of_position(spec: Json, history: t.Sequence[Task]) -> Activity:
 
 
 def _without_task(spec: Json, last: Task, purpose: Purpose) -> Activity:
-    """Judge a position whose last task has no successor."""
+    """Classify a slot or node whose last task has no successor."""
     if last.state == "complete" and purpose is not Purpose.SERVER:
         awaits_restart = last.desired not in REPLACED and is_restarted(spec, "complete") and not is_job(spec)
         return Activity.RESTING if is_scheduled(spec) or awaits_restart else Activity.FINISHED

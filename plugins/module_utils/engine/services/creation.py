@@ -11,6 +11,7 @@ import json
 import re
 import typing as t
 
+from ... import say
 from ...encoding import Json
 
 Objects = t.Mapping[str, t.Sequence[Json]]
@@ -22,7 +23,7 @@ _OF_A_NETWORK = ("Driver", "EnableIPv4", "EnableIPv6", "Internal", "Attachable",
 
 
 def name_of(found: Json) -> str:
-    """The name of an object in an API response."""
+    """Return the name of an object in an API response."""
     return str(found.get("Name") or found["Spec"]["Name"])
 
 
@@ -33,7 +34,7 @@ def id_of(found: Json) -> str:
 def body_of(
     kind: str, found: Json, *, payload: bytes = b"", has_address_ranges: bool = False, has_vxlan_ids: bool = False
 ) -> Json:
-    """The request body that recreates an object.
+    """Return the request body that recreates an object.
 
     Args:
         kind: `networks`, `secrets`, `configs` or `services`.
@@ -65,7 +66,7 @@ def body_of(
 
 
 def with_ids(body: Json, ids: t.Mapping[str, str]) -> Json:
-    """A body that refers to other objects by their new IDs."""
+    """Replace the IDs of other objects in a request body by their new IDs."""
     if not ids:
         return body
     changed: Json = json.loads(re.sub("|".join(ids), lambda match: ids[match[0]], json.dumps(body)))
@@ -73,7 +74,7 @@ def with_ids(body: Json, ids: t.Mapping[str, str]) -> Json:
 
 
 def creation_order(kind: str, body: Json) -> tuple[bool, bool, str]:
-    """Sort key within a kind: fixed subnets, VXLAN IDs and ports first, before the swarm can give them to another object."""
+    """Return the sort key for creating the objects of one kind: fixed subnets, VXLAN IDs and ports first, before the swarm can give them to another object."""
     if kind == "networks":
         return not list(_subnets(body)), not _vxlan_ids(body), body["Name"]
     published = [port.get("PublishedPort") for port in (body.get("EndpointSpec") or {}).get("Ports") or ()]
@@ -81,13 +82,13 @@ def creation_order(kind: str, body: Json) -> tuple[bool, bool, str]:
 
 
 def with_created(live: Objects, kind: str, body: Json) -> Objects:
-    """The objects of a swarm after one was created or replaced, as far as obstacles() needs them."""
+    """Add a created or replaced object to the objects of a swarm, as far as obstacles() needs it."""
     created = {"Spec": body, "Endpoint": body.get("EndpointSpec")} if kind == "services" else body
     return {**live, kind: [*(found for found in live[kind] if name_of(found) != body["Name"]), created]}
 
 
 def obstacles(kind: str, body: Json, live: Objects) -> t.Iterator[str]:
-    """Why a new object conflicts with these existing objects, mostly because of ports and addresses in use."""
+    """Say why a new object conflicts with these existing objects, mostly because of ports and addresses in use."""
     if kind == "services":
         yield from _service_obstacles(body, live)
     if kind == "networks":
@@ -103,7 +104,8 @@ def _service_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
     for other in live["services"]:
         if name_of(other) == name:
             if other["Spec"]["Mode"].keys() != body["Mode"].keys():
-                yield f"service {name} now has a different mode, which no update can change (docker service rm {name})"
+                remove = say.command("docker service rm {}", name)
+                yield say.text("service {} now has a different mode, which no update can change ({})", name, remove)
             continue
         for port in _ports(endpoint):
             for taken in _ports(other.get("Endpoint") or {}):
@@ -117,13 +119,12 @@ def _network_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
         yield f"network {name} was never allocated, so its settings are unknown"
     source = (body.get("ConfigFrom") or {}).get("Network")
     if source and source not in map(name_of, live["config_only"]):
-        yield (
-            f"network {name} takes its settings from the network {source}, which must first be created on each node "
-            "(docker network create --config-only)"
-        )
+        text = "network {} takes its settings from the network {}, which must first be created on each node ({})"
+        yield say.text(text, name, source, say.command("docker network create --config-only"))
     ingress = ingress_of(live)
     if body.get("Ingress") and ingress:
-        yield f"network {name} is an ingress network, and a swarm can have only one (docker network rm {ingress})"
+        remove = say.command("docker network rm {}", ingress)
+        yield say.text("network {} is an ingress network, and a swarm can have only one ({})", name, remove)
     for other in live["networks"]:
         for vxlan_id in sorted(_vxlan_ids(body) & _vxlan_ids(other)):
             yield f"network {name} needs the VXLAN ID {vxlan_id}, which network {other['Name']} has now"
@@ -134,7 +135,7 @@ def _network_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
 
 
 def ingress_of(live: Objects) -> str:
-    """The name of a swarm's ingress network; empty when it has none."""
+    """Return the name of a swarm's ingress network; empty when it has none."""
     return next((name_of(network) for network in live["networks"] if network.get("Ingress")), "")
 
 
@@ -143,7 +144,7 @@ def _vxlan_ids(network: Json) -> set[str]:
 
 
 def _ports(endpoint: Json) -> t.Iterator[tuple[int, str, str]]:
-    """Number, protocol and mode of each published port."""
+    """Yield the number, protocol and mode of each published port."""
     for port in endpoint.get("Ports") or ():
         if port.get("PublishedPort"):
             yield port["PublishedPort"], port.get("Protocol", "tcp"), port.get("PublishMode", "ingress")
@@ -156,7 +157,7 @@ def _subnets(network: Json) -> t.Iterator[ipaddress.IPv4Network | ipaddress.IPv6
 
 
 def differences(wanted: t.Any, found: t.Any, path: str = "") -> t.Iterator[str]:
-    """The fields in which two specs differ. An empty field equals a missing field."""
+    """Yield the fields in which two specs differ. An empty field equals a missing field."""
     if isinstance(wanted, dict) and isinstance(found, dict):
         for name in sorted({*wanted, *found}):
             yield from differences(wanted.get(name), found.get(name), f"{path}.{name}".lstrip("."))

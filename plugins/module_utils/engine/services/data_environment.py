@@ -14,7 +14,7 @@ DATADIR = "QUORATE_SWARM_DATADIR"
 
 
 def data_environment(spec: Json) -> dict[str, str]:
-    """Those of DATA_VARIABLES that the spec of a service sets, and DATADIR if it has that argument."""
+    """Return the DATA_VARIABLES that a service sets, and DATADIR if it has the argument --datadir."""
     container = spec.get("TaskTemplate", {}).get("ContainerSpec") or {}
     entries = (entry.partition("=") for entry in container.get("Env") or ())
     found = {name: value for name, is_set, value in entries if is_set and name in DATA_VARIABLES}

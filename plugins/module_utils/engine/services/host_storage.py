@@ -54,7 +54,7 @@ class DataCopy:
 
 @dataclasses.dataclass(frozen=True)
 class HostStorage:
-    """What swarm_storage_info returns."""
+    """The storage of one host, as swarm_storage_info returns it."""
 
     hostname: str
     node_id: str = ""  #: empty while the engine is down, locked or in no swarm

@@ -10,7 +10,7 @@ from .placement import is_active
 
 
 def forget_previous_spec(engine: Engine, service_id: str, *, attempted: str) -> None:
-    """Write a service back unchanged, unless a task of it is waiting for a node.
+    """Overwrite the previous spec of a service by writing the current one again, unless a task of it is waiting for a node.
 
     The scheduler never looks at a pending task again once its service has a newer spec version, and a write that changes
     nothing does not replace that task (moby/swarmkit manager/scheduler/scheduler.go, noSuitableNode()).

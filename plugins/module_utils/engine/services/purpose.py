@@ -102,7 +102,7 @@ def restart_condition(spec: Json) -> str:
 
 
 def restart_delay(spec: Json) -> float:
-    """The restart delay in seconds; 0 if the spec does not set it."""
+    """Return the restart delay in seconds; 0 if the spec does not set it."""
     return int(restart_policy(spec).get("Delay") or 0) / 10**9
 
 

@@ -24,7 +24,7 @@ def is_registry_cache(container: Json) -> bool:
 
 
 def registry_directory(container: Json) -> str:
-    """Where the registry of a ContainerSpec keeps pushed images. Empty unless the spec proves that.
+    """Return where the registry of a ContainerSpec keeps pushed images. Empty unless the spec proves that.
 
     A configuration file may send them elsewhere, and any image but the official one may contain such a file.
     """

@@ -72,7 +72,7 @@ def is_crash_looping(current: Task, group: t.Sequence[Task], seconds_ago: int = 
 
 
 def lifetime(task: Task) -> int:
-    """Seconds from the creation of an ended task to the last report of its end."""
+    """Return the seconds from the creation of an ended task to the last report of its end."""
     return seconds_since(task.created) - seconds_since(task.since)
 
 
@@ -88,7 +88,7 @@ def has_just_crashed(tasks: t.Iterable[Task]) -> bool:
 
 
 def desired_count(service: Json) -> int:
-    """The number of tasks that an entry of GET /services?status=true should have."""
+    """Return the number of tasks that an entry of GET /services?status=true should have."""
     return int((service.get("ServiceStatus") or {}).get("DesiredTasks") or 0)
 
 
@@ -99,14 +99,14 @@ def is_restarted(spec: Json, state: str) -> bool:
 
 
 def completed_count(spec: Json, tasks: t.Iterable[Task]) -> int:
-    """How many slots of a service have exited with status 0, and are not restarted. `tasks` is its task history."""
+    """Count how many slots of a service have exited with status 0, and are not restarted. `tasks` is its task history."""
     if is_restarted(spec, "complete"):
         return 0
     return sum(group[0].state == "complete" for group in by_position(tasks))
 
 
 def update_state(service: Json) -> str:
-    """The state of the last update of a service; empty if there was none."""
+    """Return the state of the last update of a service; empty if there was none."""
     return str((service.get("UpdateStatus") or {}).get("State") or "")
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which mounts of a service hold data that exists on one node only. Pure.
+"""Determine which mounts of a service hold data that exists on one node only. Pure.
 
 Swarm starts a moved task on a new, empty volume of the same name, without an error (docs/operations/local_data.md).
 """
@@ -102,7 +102,7 @@ def is_system_path(path: str, data_root: object = "") -> bool:
 
 
 def leads_to_system_path(path: str, real: str, data_root: object) -> bool:
-    """Like is_system_path, but a link to the data root counts too. `real` is the path without links."""
+    """Whether a path belongs to the system or the engine, or is a link to the data root. `real` is the path without links."""
     return is_system_path(path, data_root) or (paths_overlap(real, str(data_root)) and is_system_path(real, data_root))
 
 
@@ -116,7 +116,7 @@ def paths_overlap(path: str, other: str) -> bool:
 
 
 def bound_path(options: t.Mapping[str, str]) -> str:
-    """The host directory behind a volume of the local driver with the option `o=bind`; empty for any other volume."""
+    """Return the host directory behind a volume of the local driver with the option `o=bind`; empty for any other volume."""
     is_bind = {"bind", "rbind"}.intersection((options.get("o") or "").split(","))
     return str(options.get("device") or "") if is_bind else ""
 
@@ -131,14 +131,14 @@ def is_shared_volume(driver: str, options: Json, shared_paths: t.Iterable[str]) 
 
 
 def remote_of_path(path: str, remotes: t.Mapping[str, str]) -> str:
-    """The remote (data/files/network.py) of a real path, given those of the mount points; empty for a local path."""
+    """Return the network location (data/files/network.py) of a real path, given those of the mount points; empty for a local path."""
     above = [point for point in remotes if point.startswith("/") and f"{path}/".startswith(f"{point}/")]
     point = max(above, key=len, default="")
     return remotes[point] + path[len(point) :] if point else ""
 
 
 def mounts_of(spec: Json) -> list[Json]:
-    """The mounts of a service. A plugin service has none."""
+    """Return the mounts of a service. A plugin service has none."""
     return list((spec.get("TaskTemplate", {}).get("ContainerSpec") or {}).get("Mounts") or ())
 
 
@@ -149,7 +149,7 @@ def mounts_socket(spec: Json) -> bool:
 
 
 def driver_of(mount: Json) -> tuple[str, Json]:
-    """The name and the options of the volume driver that a mount asks for."""
+    """Return the name and the options of the volume driver that a mount asks for."""
     config = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
     return config.get("Name") or "", config.get("Options") or {}
 
@@ -183,7 +183,7 @@ def local_data(
 
 
 def disposable_patterns(spec: Json, policy: Policy) -> list[str]:
-    """The patterns of the volumes and paths whose content a service may lose, from the policy and from its label."""
+    """Return the patterns of the volumes and paths whose content a service may lose, from the policy and from its label."""
     labelled = [word.strip() for word in (spec.get("Labels") or {}).get(DISPOSABLE, "").split(",")]
     return _patterns_for(spec["Name"], [*policy.disposable, *("*" if word == "true" else word for word in labelled)])
 
@@ -204,7 +204,7 @@ def _is_local(mount: Json, harmless: t.Iterable[str]) -> bool:
 
 
 def _patterns_for(service: str, declared: t.Iterable[str]) -> list[str]:
-    """The patterns that apply to a service, without their `SERVICE:`."""
+    """Return the patterns that apply to a service, without their `SERVICE:`."""
     patterns = []
     for entry in filter(None, declared):
         owner, pattern = entry.split(":", 1) if ":" in entry and not entry.startswith("/") else ("*", entry)
@@ -229,11 +229,11 @@ def _split_patterns(patterns: tuple[str, ...]) -> tuple[tuple[str, ...], list[st
 
 
 def rendered(source: str, values: t.Mapping[str, str]) -> str:
-    """The name of a volume with these values for its templates, such as `Task.Slot`. Others stay as they are."""
+    """Fill in the templates in the name of a volume, such as `Task.Slot`, from these values. Others stay as they are."""
     return TEMPLATE.sub(lambda match: values.get(match[1], match[0]), source)
 
 
 def bind_paths(services: t.Iterable[Json]) -> list[str]:
-    """The host paths that services mount."""
+    """Return the host paths that services mount."""
     mounts = (mount for service in services for mount in mounts_of(service["Spec"]))
     return sorted({mount["Source"] for mount in mounts if mount.get("Type") == "bind"})

@@ -26,7 +26,7 @@ class StrayLabel:
 
 
 def stray_labels(spec: Json) -> t.Iterator[StrayLabel]:
-    """The ineffective labels of a service. One that the service also has in the right form does no harm."""
+    """Yield the ineffective labels of a service. One that the service also has in the right form does no harm."""
     of_service = spec.get("Labels") or {}
     of_container = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Labels") or {}
     for name in sorted({*of_service, *of_container}):

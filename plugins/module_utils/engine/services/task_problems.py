@@ -68,7 +68,7 @@ def task_problems(service: Json, tasks: t.Iterable[Task]) -> list[TaskProblem]:
 
 
 def _explaining_task(tasks: t.Sequence[Task]) -> Task | None:
-    """The task that explains why a slot does not run: the newest task or, while that is starting, its failed predecessor."""
+    """Return the task that explains why a slot does not run: the newest task or, while that is starting, its failed predecessor."""
     newest, *older = tasks
     if newest.state == "running" and is_crash_looping(newest, tasks):
         return older[0]
@@ -88,7 +88,7 @@ def _has_failed(task: Task) -> bool:
 
 
 def _networks_of(service: Json) -> list[str]:
-    """The networks in which a task needs an address. A published port adds a virtual IP in the ingress network."""
+    """Return the networks in which a task needs an address. A published port adds a virtual IP in the ingress network."""
     spec = service["Spec"]
     attached = (spec.get("TaskTemplate") or {}).get("Networks") or spec.get("Networks") or ()
     virtual = (service.get("Endpoint") or {}).get("VirtualIPs") or ()

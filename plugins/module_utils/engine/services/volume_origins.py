@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where volumes have their data, and where services want it. Pure.
+"""Find the device or server behind each volume, and the one that services expect. Pure.
 
 The engine ignores the options of a mount if a volume of that name exists. An origin has only the device and the server,
 because other options may be passwords.
@@ -18,7 +18,7 @@ from .storage import driver_of, mounts_of
 
 
 def actual_origins(volumes: t.Iterable[Json]) -> dict[str, str]:
-    """Where each volume has its data, by volume name. Plain volumes in the data root are omitted."""
+    """Return where each volume has its data, by volume name. Plain volumes in the data root are omitted."""
     found = {}
     for volume in volumes:
         if volume["Driver"] != "local":
@@ -29,7 +29,7 @@ def actual_origins(volumes: t.Iterable[Json]) -> dict[str, str]:
 
 
 def wanted_origins(services: t.Iterable[Json]) -> dict[str, dict[str, str]]:
-    """Where services expect the data of their local volumes, by service ID and volume name.
+    """Return where services expect the data of their local volumes, by service ID and volume name.
 
     A mount without a device accepts any volume.
     """

@@ -32,7 +32,7 @@ def has_engine_rules(run: Runner, *, masquerades: bool) -> bool | None:
 
 
 def _variants() -> list[str]:
-    """The iptables variants to query.
+    """Return the iptables variants to query.
 
     The engine may use another variant than this user. The legacy one would load kernel modules if it is unused.
     """

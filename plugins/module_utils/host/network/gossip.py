@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask engines over their gossip port for the two exchanges that they otherwise start on a timer.
+"""Make engines exchange their member lists and network tables now, which they otherwise do on a timer.
 
 Both requests are empty: all that an engine learns comes from another engine. The framing is that of hashicorp/memberlist
 (net.go, security.go), and the request for a bulk sync that of moby libnetwork/networkdb (networkdb.proto).

@@ -51,7 +51,7 @@ _RESEND_SECONDS = 0.25
 
 
 def endpoints_by_node(network_id: str) -> dict[str, list[str]]:
-    """The addresses in an overlay network, by the data path address of the other node that has them.
+    """Return the addresses in an overlay network, by the data path address of the other node that has them.
 
     Raises OSError without root, and if this host has no namespace for the network.
     """
@@ -67,12 +67,12 @@ def endpoints_by_node(network_id: str) -> dict[str, list[str]]:
 
 
 def load_balancer_namespace(network_id: str, *, ingress: bool) -> Path:
-    """Where this node's own endpoint is (moby libnetwork/controller.go, NewSandbox())."""
+    """Return the network namespace of this node's load balancer endpoint (moby libnetwork/controller.go, NewSandbox())."""
     return NAMESPACES / ("ingress_sbox" if ingress else f"lb_{network_id[:9]}")
 
 
 def mtu_in(namespace: Path) -> int:
-    """The MTU of a load balancer endpoint, which is that of the containers on its network. Raises OSError."""
+    """Return the MTU of a load balancer endpoint, which is that of the containers on its network. Raises OSError."""
     with socket_in(namespace, socket.AF_INET, socket.SOCK_DGRAM) as handle:
         answer = fcntl.ioctl(handle, _SIOCGIFMTU, _INTERFACE_REQUEST.pack(b"eth0", 0))
     return int(_INTERFACE_REQUEST.unpack(answer)[1])
@@ -81,7 +81,7 @@ def mtu_in(namespace: Path) -> int:
 def largest_packets(
     namespace: Path, endpoints: t.Mapping[str, t.Sequence[str]], *, mtu: int, timeout: float
 ) -> dict[str, int]:
-    """For each node, the bytes of the largest unfragmented packet that one of its endpoints answers; 0 if none does.
+    """Measure for each node the bytes of the largest unfragmented packet that one of its endpoints answers; 0 if none does.
 
     Returns as soon as every node has answered a packet of `mtu` bytes. Raises OSError without the namespace.
     """
@@ -117,7 +117,7 @@ class _Echoes:
         return self._largest
 
     def _extension(self) -> float:
-        """Extra time for the measurement, so that a node which first answers at the very end is still sent larger packets."""
+        """Return the extra seconds for the measurement, so that a node which first answers at the very end is still sent larger packets."""
         return 3 * _RESEND_SECONDS if self._answering else 0
 
     def _is_complete(self) -> bool:
@@ -152,7 +152,7 @@ class _Echoes:
 
 
 def _echo_request(identifier: int, size: int) -> bytes:
-    """An echo request (RFC 792) for an IP packet of `size` bytes. Its data is zeros, which add nothing to the checksum."""
+    """Build an echo request (RFC 792) for an IP packet of `size` bytes. Its data is zeros, which add nothing to the checksum."""
     total = (_ECHO_REQUEST << 8) + identifier + size
     while total > 0xFFFF:
         total = (total & 0xFFFF) + (total >> 16)
@@ -160,7 +160,7 @@ def _echo_request(identifier: int, size: int) -> bytes:
 
 
 def _neighbours(netlink: socket.socket, family: int) -> t.Iterator[tuple[bytes, str]]:
-    """Each MAC address with its IP address (AF_INET), or with the address of its tunnel endpoint (AF_BRIDGE)."""
+    """Yield each MAC address with its IP address (AF_INET), or with the address of its tunnel endpoint (AF_BRIDGE)."""
     request = _NEIGHBOUR.pack(family, 0, 0, 0, 0)
     netlink.send(_HEADER.pack(_HEADER.size + len(request), _RTM_GETNEIGH, _DUMP_REQUEST, 0, 0) + request)
     while True:

@@ -22,7 +22,7 @@ _FIRST_WAIT = 0.25
 
 
 def nodes_answering_tcp(namespace: Path, endpoints: t.Mapping[str, t.Sequence[str]], *, timeout: float) -> set[str]:
-    """The nodes of which an endpoint accepts or refuses a connection. Raises OSError without the namespace."""
+    """Return the nodes of which an endpoint accepts or refuses a connection. Raises OSError without the namespace."""
     answering = _connect(namespace, {node: own[:1] for node, own in endpoints.items()}, _FIRST_WAIT)
     silent = {node: own for node, own in endpoints.items() if node not in answering}
     return answering | _connect(namespace, silent, timeout)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which IP addresses lead to a host, also through NAT. Pure, so that modules and planners apply the same rule."""
+"""Determine which IP addresses lead to a host, also through NAT. Pure, so that modules and planners apply the same rule."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class OwnAddresses:
         return isinstance(address, str) and self.kind_of(address) != "none"
 
     def kind_of(self, address: str) -> str:
-        """How an IP address leads to this host: a kind of HostAddress, `nat`, or `none`."""
+        """Return how an IP address leads to this host: a kind of HostAddress, `nat`, or `none`."""
         for known in self.assigned:
             if known.address == address:
                 return known.kind
@@ -45,11 +45,11 @@ class OwnAddresses:
         return [known.address for known in self.assigned]
 
     def lasting(self) -> OwnAddresses:
-        """A copy without the temporary addresses that swarm_address has added."""
+        """Return a copy without the temporary addresses that swarm_address has added."""
         return dataclasses.replace(self, assigned=[known for known in self.assigned if known.kind != "temporary"])
 
     def choose(self, *, near: str) -> str:
-        """The only address of the IP version of `near` that other hosts can use, or the only one in its subnet.
+        """Choose an address that other hosts can use: the only one of the IP version of `near`, or the only one in its subnet.
 
         Static addresses come before leased ones. Empty if there is none, or no reason to prefer one of several.
         """
@@ -69,7 +69,7 @@ class OwnAddresses:
         return ""
 
     def of_interface(self, name: str) -> str:
-        """The address that an interface name stands for, as in Docker's address options. Anything else is returned as it is."""
+        """Return the address that an interface name stands for, as in Docker's address options. Anything else is returned as it is."""
         on_it = OwnAddresses([known for known in self.assigned if known.interface == name])
         return on_it.choose(near="") or name if name else ""
 

@@ -13,6 +13,7 @@ import shutil
 import sys
 from pathlib import Path
 
+from ... import say
 from ...errors import MissingLibrary, Refused
 from ..daemon import run_checked
 from ..files import translate_os_errors
@@ -26,7 +27,7 @@ _PROBE = "import sys; sys.path[:] = filter(None, sys.path); exec(sys.argv[1]); i
 
 
 def probe(run: Runner, python: str | Path) -> dict[str, str]:
-    """The library problems of an interpreter. A new process sees what has just been installed."""
+    """Return the library problems of an interpreter. A new process sees what has just been installed."""
     status = 1
     output = ""
     if os.path.exists(python):
@@ -46,7 +47,7 @@ def require_buildable(wheels: str | None) -> None:
     attempted = f"create {private_environment.location()}"
     unsafe = private_environment.unsafe_directory()
     if unsafe:
-        remedy = f"Run: chown root {unsafe} && chmod go-w {unsafe}"
+        remedy = "Run: " + say.command("chown root {path} && chmod go-w {path}", path=unsafe)
         raise Refused(attempted, f"users other than root can write to {unsafe}", remedy)
     if wheels and not os.path.isdir(wheels):
         raise Refused(attempted, f"{wheels} is not a directory on this host", "Copy the wheels there")
@@ -90,7 +91,7 @@ def add_dnspython(run: Runner, wheels: str | None) -> bool:
 
 
 def _pip_install(python: Path, wheels: str | None) -> list[str]:
-    """The command that installs packages. It takes only wheels: no compiler is needed, and no setup script runs as root."""
+    """Return the command that installs packages. It takes only wheels: no compiler is needed, and no setup script runs as root."""
     command = [str(python), "-I", "-m", "pip", "install", "--only-binary=:all:", "--no-cache-dir"]
     command += ["--quiet", "--no-input", "--disable-pip-version-check"]
     if wheels:

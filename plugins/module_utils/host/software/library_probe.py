@@ -70,6 +70,6 @@ def _problem(name: str) -> str:
 
 
 def library_problems() -> dict[str, str]:
-    """What is wrong with each library that does not work, by its import name."""
+    """Say what is wrong with each library that does not work, by its import name."""
     found = {name: _problem(name) for name in _TESTS}
     return {name: problem for name, problem in found.items() if problem}

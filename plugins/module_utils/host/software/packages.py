@@ -13,6 +13,7 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...errors import DaemonFailed, Refused
 from ...wait import wait_for
 from ..daemon import run_checked
@@ -49,11 +50,11 @@ class PackageManager:
         return run_checked(self._run, words, attempted="run the package manager of this host")
 
     def _try(self, *argv: str) -> tuple[int, str, str]:
-        """Like run_command(), for a command whose exit status is part of the answer."""
+        """Run a command that may fail, and return its exit status and its untranslated output."""
         return self._run(["env", "LC_ALL=C", *argv])
 
     def facts(self) -> dict[str, t.Any]:
-        """What swarm_info returns as `packages`. The lists of the package manager are refreshed first."""
+        """Collect the facts that swarm_info returns as `packages`. The lists of the package manager are refreshed first."""
         name = self.name_of_engine()
         versions = self.installed()
         installed = versions.get(name, "")
@@ -90,23 +91,23 @@ class PackageManager:
         raise NotImplementedError
 
     def name_of_engine(self) -> str:
-        """The package that dockerd belongs to; empty when there is none."""
+        """Return the package that dockerd belongs to; empty when there is none."""
         raise NotImplementedError
 
     def installed(self) -> dict[str, str]:
-        """The version of each installed package. The epoch is omitted if the package manager does not need it."""
+        """Return the version of each installed package. The epoch is omitted if the package manager does not need it."""
         raise NotImplementedError
 
     def available(self, names: t.Sequence[str]) -> dict[str, list[str]]:
-        """The installable versions of packages, starting with the package manager's candidate."""
+        """Return the installable versions of packages, starting with the package manager's candidate."""
         raise NotImplementedError
 
     def held(self) -> list[str]:
-        """The packages that an administrator keeps from being upgraded."""
+        """Return the packages that an administrator keeps from being upgraded."""
         raise NotImplementedError
 
     def upgrades(self) -> list[str]:
-        """The packages that an upgrade of all would change."""
+        """Return the packages that an upgrade of all would change."""
         raise NotImplementedError
 
     def wants_reboot(self) -> bool:
@@ -119,7 +120,7 @@ class PackageManager:
 
 
 class Apt(PackageManager):
-    """Debian, Ubuntu and others."""
+    """apt: Debian, Ubuntu and others."""
 
     name = "apt"
     between = "="
@@ -168,7 +169,7 @@ class Apt(PackageManager):
         return self._run(["dpkg-query", "--search", "*bin/dockerd"])[1].partition(":")[0]
 
     def _states(self) -> list[list[str]]:
-        """Name, version and state of each package, such as `ii`, or `hi` for one on hold."""
+        """Return the name, version and state of each package, such as `ii`, or `hi` for one on hold."""
         shown = self.run_command("dpkg-query", "--show", "--showformat=${Package} ${Version} ${db:Status-Abbrev}\n")
         return [line.split() for line in shown.splitlines() if len(line.split()) == 3]
 
@@ -257,9 +258,8 @@ class Dnf(PackageManager):
         """The version that an upgrade would install, by package. Unlike repoquery, check-update obeys version locks."""
         status, shown, errors = self._try(self.name, "--quiet", "check-update")
         if status not in (0, 100):  # 100: there are upgrades
-            raise DaemonFailed(
-                "list the upgrades", f"{self.name} check-update exited with status {status}: {errors.strip()}"
-            )
+            cause = f"{self.name} check-update exited with status {status}: " + say.quoted(errors.strip())
+            raise DaemonFailed("list the upgrades", cause)
         upgrades = shown.partition("Obsoleting")[0]
         return dict(re.findall(r"^(\S+)\.\w+\s+(?:\d+:)?(\S+-\S+)\s", upgrades, re.MULTILINE))
 
@@ -271,8 +271,8 @@ class Dnf(PackageManager):
         if "Reboot is required" not in shown and "Reboot should not be necessary" not in shown:
             raise DaemonFailed(
                 "find out whether this host needs a reboot",
-                f"{self.name} needs-restarting failed: {(errors or shown).strip()}",
-                f"Run: {self.name} install '{self.name}-command(needs-restarting)'",
+                f"{self.name} needs-restarting failed: " + say.quoted((errors or shown).strip()),
+                "Run: " + say.command("{} install {}", self.name, f"{self.name}-command(needs-restarting)"),
             )
         return "Reboot is required" in shown
 
@@ -298,7 +298,7 @@ class Dnf5(Dnf):
 
 
 def package_manager(run: Runner) -> PackageManager:
-    """The package manager of this host. Raises Refused when it is neither apt nor dnf."""
+    """Return the package manager of this host. Raises Refused when it is neither apt nor dnf."""
     if shutil.which("apt-get"):
         return Apt(run)
     dnf = shutil.which("dnf") or shutil.which("dnf5")
@@ -308,7 +308,7 @@ def package_manager(run: Runner) -> PackageManager:
 
 
 def download_command(manager: str, packages: t.Sequence[str]) -> list[str]:
-    """The command that downloads packages without installing them; `*` stands for a full upgrade."""
+    """Return the command that downloads packages without installing them; `*` stands for a full upgrade."""
     if manager == "apt":
         what = ["--with-new-pkgs", "upgrade"] if list(packages) == ["*"] else ["install", *packages]
         return ["apt-get", "--yes", "--download-only", "--option=DPkg::Lock::Timeout=60", *what]
@@ -322,5 +322,5 @@ def engine_version(version: str) -> str:
 
 
 def _numbers(version: str) -> list[int]:
-    """A sort key for a package version: the numbers of the upstream version, then those of the release."""
+    """Return a sort key for a package version: the numbers of the upstream version, then those of the release."""
     return [int(number) for number in re.findall(r"\d+", version)]

@@ -15,12 +15,12 @@ PYTHON = f"python{sys.version_info.major}.{sys.version_info.minor}"
 
 
 def location() -> Path:
-    """The environment of the running interpreter, which need not exist."""
+    """Return the environment of the running interpreter, which need not exist."""
     return ROOT / PYTHON
 
 
 def python() -> Path:
-    """The interpreter of that environment."""
+    """Return the interpreter of that environment."""
     return location() / "bin/python"
 
 
@@ -29,7 +29,7 @@ def _library_directories() -> list[Path]:
 
 
 def unsafe_directory() -> Path | None:
-    """A directory through which a user other than root could replace the libraries, or None if there is none."""
+    """Return a directory through which a user other than root could replace the libraries, or None if there is none."""
     for directory in (location(), *_library_directories()):
         for path in filter(Path.exists, (directory, *directory.parents)):
             status = path.stat()

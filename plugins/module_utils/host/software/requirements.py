@@ -14,7 +14,9 @@ import re
 import shutil
 import typing as t
 
+from ... import say
 from ...errors import MissingLibrary
+from ...redaction import redacted
 from . import private_environment
 from .library_probe import MISSING, library_problems
 
@@ -59,14 +61,15 @@ REQUIREMENTS = {**LIBRARIES, **PROGRAMS, **OPTIONAL_PROGRAMS}
 OLDEST_RESTIC = (0, 14)
 RESTIC_REMEDY = (
     "Install restic 0.14 or newer from the distribution's backports, or put the official binary from https://restic.net/ "
-    "in /usr/local/bin. On a node, quorate.swarm.prepare does that if you add -e prepare_restic=official"
+    "in /usr/local/bin. On a node, quorate.swarm.prepare does that if you add "
+    + say.options({"prepare_restic": "official"})
 )
 LOCAL_DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin")
 _SYSTEM_DIRECTORIES = ("/usr/sbin", "/usr/bin", "/sbin", "/bin")
 
 
 def search_path() -> str:
-    """PATH with the directories that sudo's secure_path may omit.
+    """Return PATH with the directories that sudo's secure_path may omit.
 
     Directories that non-root users can write are not added.
     """
@@ -87,12 +90,12 @@ def _is_writable_only_by_root(directory: str) -> bool:
 
 
 def find_program(name: str) -> str | None:
-    """The path of a program, also where PATH lacks the administrator's directories."""
+    """Return the path of a program, also where PATH lacks the administrator's directories."""
     return shutil.which(name, path=search_path())
 
 
 def program_problems(optional: t.Iterable[str] = ()) -> dict[str, str]:
-    """What is wrong with the required programs, and with these optional ones."""
+    """Say what is wrong with the required programs, and with these optional ones."""
     problems = {}
     for name in (*PROGRAMS, *optional):
         path = find_program(name)
@@ -104,30 +107,30 @@ def program_problems(optional: t.Iterable[str] = ()) -> dict[str, str]:
 
 
 def restic_version(printed: str) -> tuple[int, ...]:
-    """The version in what `restic version` has printed. Empty if there is none."""
+    """Return the version in what `restic version` has printed. Empty if there is none."""
     found = re.search(r"^restic (\d+)\.(\d+)\.(\d+)", printed, re.MULTILINE)
     return tuple(map(int, found.groups())) if found else ()
 
 
 def restic_problem(printed: str) -> str:
-    """Why a restic is unusable, given the output of `restic version`; empty if it is usable."""
+    """Say why a restic is unusable, given the output of `restic version`; empty if it is usable."""
     version = restic_version(printed)
     if not version:
-        return f"is broken (restic version printed: {' '.join(printed.split())[:200] or 'nothing'})"
+        return say.text("is broken (restic version printed: {})", say.quoted(redacted(printed)) or "nothing")
     if version < OLDEST_RESTIC:
         return f"is too old ({'.'.join(map(str, version))}; 0.14 or newer is required)"
     return ""
 
 
 def described(problems: t.Mapping[str, str]) -> list[str]:
-    """One phrase for each problem, such as `PyNaCl is not installed`."""
-    return [f"{REQUIREMENTS[name].title} {problem}" for name, problem in problems.items()]
+    """Describe each problem in one phrase, such as `PyNaCl is not installed`."""
+    return [f"{REQUIREMENTS[name].title} " + problem for name, problem in problems.items()]
 
 
 def missing_requirement(attempted: str, name: str, problem: str = MISSING) -> MissingLibrary:
-    """The error for one of REQUIREMENTS that has just failed. It also names everything else that this host lacks."""
+    """Build the error for one of REQUIREMENTS that has just failed. It also names everything else that this host lacks."""
     problems = {name: problem, **library_problems(), **program_problems()}
     packages = ", ".join(dict.fromkeys(REQUIREMENTS[requirement].package for requirement in problems))
     verb = "Install" if set(problems.values()) == {MISSING} else "Install working versions of"
     remedy = f"{verb} {packages} by running the playbook quorate.swarm.prepare"
-    return MissingLibrary(attempted, "; ".join(described(problems)), remedy, requirements=list(problems))
+    return MissingLibrary(attempted, say.join("; ", described(problems)), remedy, requirements=list(problems))

@@ -25,7 +25,7 @@ from .segments import metadata_of, segment_name, write_segment
 
 
 def reach(state_dir: Path) -> tuple[int, int]:
-    """The range of indexes at which the log can be truncated: from the oldest usable start to the commit index."""
+    """Return the range of indexes at which the log can be truncated: from the oldest usable start to the commit index."""
     last = position(state_dir).commit_index
     is_whole = segments_from(state_dir, None)[0].index == 0
     return 0 if is_whole else min(snapshots(state_dir)), last

@@ -49,7 +49,7 @@ def rebuild(saved: Salvage, owner: RaftMember, target: Path) -> None:
 
 
 def _batches(entries: t.Iterable[LocatedEntry]) -> list[list[LocatedEntry]]:
-    """The entries of each segment, at least one list. The last segment must not be full, or the next counts as missing."""
+    """Return the entries of each segment, at least one list. The last segment must not be full, or the next counts as missing."""
     batches: list[list[LocatedEntry]] = [[]]
     size = 0
     for entry in entries:

@@ -25,3 +25,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.redaction import red
 )
 def test_credentials_are_masked(message: str, expected: str) -> None:
     assert redacted(message, ["long-secret", "node", ""]) == expected
+
+
+def test_an_error_keeps_its_length_and_its_blanks() -> None:
+    message = "failed to create task: " * 40 + 'stat "/srv/two  blanks": no such file or directory'
+    assert redacted(message) == message

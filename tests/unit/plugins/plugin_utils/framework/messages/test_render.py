@@ -5,11 +5,19 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils import say
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Node
+from ansible_collections.quorate.swarm.plugins.module_utils.engine.quorum import quorum_health
+from ansible_collections.quorate.swarm.plugins.module_utils.message_json import pack
+from ansible_collections.quorate.swarm.plugins.module_utils.results.info import EngineInfo, OwnNode, SwarmInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.names import Names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.host_info import HostInfo
 
 RED = "pfx28r8ohi0acf59oq8h68ee4"
 BLUE = "b81xyuaw2w8ts4xbua245jx3n"
@@ -88,3 +96,17 @@ def test_an_option_becomes_the_variable_of_the_role(role, expected):
         say.option("shared_volumes"),
     )
     assert render(text, RenderContext(role=role)) == expected
+
+
+def test_the_reasons_of_a_quorum_keep_their_nodes_in_the_result_of_swarm_info():
+    lost = Node.from_api(
+        {"ID": "id-db", "Description": {"Hostname": "db"}, "ManagerStatus": {"Addr": "192.0.2.1:2377"}}
+    )
+    result = SwarmInfo("manager", OwnNode(), EngineInfo(), quorum=quorum_health([lost]))
+    reasons = HostInfo(json.loads(json.dumps(pack(encode(result))))).quorum.reasons
+    assert reasons[-1].message == "1 of 1 managers are not reachable: db (id-db)"
+    assert on_screen(reasons[-1].message) == "1 of 1 managers are not reachable: w1"
+
+
+def test_a_node_becomes_a_plain_string_as_a_key_of_a_result():
+    assert [type(key) for key in pack({"tasks": {say.node("db"): 1}})["tasks"]] == [str]

@@ -491,7 +491,7 @@ cured_in(
     CHECKS + "disks.py",
     "Also shorten the task history",
 )
-cured_in(_COMMANDS + "test_a_manager_gets_its_zone", "zone_unknown", QUORUM, "Label each with its zone")
+cured_in(_COMMANDS + "test_a_manager_gets_its_zone", "zone_unknown", QUORUM, "docker node update --label-add")
 tested_by("tests/scenarios/test_health.py::test_a_frozen_host_is_rebooted", REPAIR, "To reboot the host with")
 
 

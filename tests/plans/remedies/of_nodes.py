@@ -280,7 +280,8 @@ def long_history(user: User, words: str) -> None:
 
 
 CROWDED = "tests/scenarios/test_rebalance.py::test_services_with_one_task_move_only_by_the_printed_command"
-tested_by(CROWDED, REBALANCE, "To accept that short outage")
+tested_by(CROWDED, REBALANCE, "To accept that short outage", "quorate.swarm.rebalance {}")
+tested_by("tests/plans/remedies/of_nodes.py::no_service_chosen", REBALANCE, "rebalance_services=*")
 DOWNLOAD = (
     "tests/unit/plugins/plugin_utils/operations/prepare/test_restic_release.py::test_the_printed_option_gets_the_binary"
 )

@@ -129,9 +129,11 @@ def _require_target_dispensable(layout: TaskLayout, step: MoveStep) -> None:
     finish = say.text(t"To finish the move, run: {CONTINUE_MOVE}")
     if step.source.is_removed or step.lost:
         if not step.target.is_removed and (step.source.is_removed or not step.discards_writes):
-            discard = say.playbook("move_data", {"move_data_cancel": "true", "move_data_discard_writes": "true"})
-            give_up = ". If the target has lost it too, run: " + discard if step.lost else ""
-            raise Refused(attempted, t"{cause}, and the source no longer has a copy", finish + give_up)
+            options = {"move_data_cancel": "true", "move_data_discard_writes": "true"}
+            give_up = say.text(t". If the target has lost it too, run: {say.playbook('move_data', options)}")
+            raise Refused(
+                attempted, t"{cause}, and the source no longer has a copy", finish + give_up if step.lost else finish
+            )
     elif is_newer and not step.discards_writes:
         raise Refused(
             attempted, cause, DISCARD_WRITES if step.target.is_removed else say.text(t"{finish}. {DISCARD_WRITES}")

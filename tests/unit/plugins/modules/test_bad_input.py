@@ -104,7 +104,9 @@ def test_what_makes_no_sense_is_named(run_module: RunModule, nothing: None, numb
 def checked(arguments: dict[str, Any], params: dict[str, Any]) -> list[str]:
     """What is said of the options of a module."""
     said: list[str] = []
-    module: Any = SimpleNamespace(argument_spec=arguments, params=params, fail_json=lambda *, msg: said.append(msg))
+    module: Any = SimpleNamespace(
+        argument_spec=arguments, params=params, fail_json=lambda *, msg, outlines=None: said.append(msg)
+    )
     argspec.checked_arguments(module)
     return said
 

@@ -104,8 +104,9 @@ def test_the_reasons_of_a_quorum_keep_their_nodes_in_the_result_of_swarm_info():
     )
     result = SwarmInfo("manager", OwnNode(), EngineInfo(), quorum=quorum_health([lost]))
     reasons = HostInfo(json.loads(json.dumps(pack(encode(result))))).quorum.reasons
-    assert reasons[-1].message == "1 of 1 managers are not reachable: db (id-db)"
-    assert on_screen(reasons[-1].message) == "1 of 1 managers are not reachable: w1"
+    (reason,) = (reason for reason in reasons if reason.code == "managers_unreachable")
+    assert reason.message == "1 of 1 managers are not reachable: db (id-db)"
+    assert on_screen(reason.message) == "1 of 1 managers are not reachable: w1"
 
 
 def test_a_node_becomes_a_plain_string_as_a_key_of_a_result():

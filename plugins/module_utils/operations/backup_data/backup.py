@@ -52,7 +52,7 @@ from ...results.steps import steps_taken
 from ..hosts.task_mounts import covered_mounts
 from .file_backup import SMALL_BYTES, FileBackup, FileBackupOutcome
 from .image_backup import store_image
-from .pause import Pause
+from .pause import LIVE_LABEL, Pause
 from .upload import Item, Uploads, names_of
 
 #: What network storage has besides its data: the snapshots of its server, and what restores have set aside.
@@ -118,7 +118,7 @@ class DataBackup:
         self._result.paused = max((span.seconds for span in self._pause.spans), default=0.0)
         if self._failures:
             self._host.report(self._result)
-            raise CopyFailed("back up all data of this node", " ".join(self._failures))
+            raise CopyFailed("back up all data of this node", say.join(" ", self._failures))
         return self._result
 
     def _groups(self) -> list[_UploadGroup]:
@@ -164,10 +164,10 @@ class DataBackup:
                 continue
             largest = max(group.new_items, key=lambda item: item.allocated).location.data
             cause = f"it has {size_text(size)}, and beside the other new data, the repository has room for {size_text(room)}"
+            setting = say.literal(f"swarm_data_select: {json.dumps(['all', largest.selector], ensure_ascii=False)}")
             remedy = (
                 f"Nothing was paused for it. Free space there. If it may be lost, add {largest.source} to "
-                "swarm_disposable_volumes. If it would fit when compressed, select it by name too, as in "
-                f"swarm_data_select: {json.dumps(['all', largest.selector], ensure_ascii=False)}"
+                "swarm_disposable_volumes. If it would fit when compressed, select it by name too, as in " + setting
             )
             self._failures.append(str(Refused(f"back up {names_of(group.items)}", cause, remedy)))
         return fitting
@@ -183,7 +183,7 @@ class DataBackup:
                         with _name_data_in_errors([given["source"]]):
                             self._record_files("live", [future.result()])
                     except SwarmError as error:
-                        self._result.notes.append(f"A read-only bind mount was left out. {error}")
+                        self._result.notes.append("A read-only bind mount was left out. " + str(error))
             del pending[:size]
 
     def _upload_optional(self, given: Json) -> FileBackupOutcome:
@@ -306,8 +306,8 @@ class DataBackup:
             return "Check the service's mounts"
         if guard.is_set:
             return "The volume awaits its data. Let quorate.swarm.restore finish, or run it again"
-        command = f"ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': location.data.selector})}"
-        return f"If it was deleted, restore it: {command}"
+        command = say.playbook("restore_data", {"restore_data": location.data.selector})
+        return say.text("If it was deleted, restore it: {}", command)
 
     def _store_files(self, method: str, items: t.Sequence[Item]) -> None:
         with self._explain_errors(items):
@@ -318,7 +318,7 @@ class DataBackup:
                 return
             self._record_files(method, backup.store_consistent() if method == "pause" else backup.store_live())
             if backup.fallback:
-                self._result.notes.append(f"All files of {names_of(items)} were copied. {backup.fallback}")
+                self._result.notes.append(f"All files of {names_of(items)} were copied. " + backup.fallback)
 
     @contextlib.contextmanager
     def _explain_errors(self, items: t.Sequence[Item]) -> t.Iterator[None]:
@@ -341,7 +341,7 @@ class DataBackup:
                 self._result.notes.append(
                     f"The copy of {stored.item} may be inconsistent: {path} changed during the pause. A process outside "
                     "this node's containers writes there, such as a cron job. Run it at another time, exclude its files, "
-                    "or accept this with the label quorate.swarm.backup.method=live"
+                    "or accept this with the label " + LIVE_LABEL
                 )
 
     def _store_dump_or_files(self, group: Json, items: t.Sequence[Item], *, share: float) -> None:
@@ -351,7 +351,7 @@ class DataBackup:
         except (CopyFailed, Refused, EngineError) as error:
             if not group["fallback"]:
                 raise
-            self._result.notes.append(f"The files of {names_of(items)} are copied instead of a dump. {error}")
+            self._result.notes.append(f"The files of {names_of(items)} are copied instead of a dump. " + str(error))
             self._store_files("pause", self._items({**group, "method": "pause"}))
 
     def _store_dump(self, group: Json, items: t.Sequence[Item], *, share: float) -> None:
@@ -399,7 +399,7 @@ class DataBackup:
             if image_id not in self._params["optional_images"] or not lacks_layers(error):
                 raise
             self._result.unsavable_images.append(image_id)
-            self._result.notes.append(f"A restore of the dumps of {name} will have to pull that image. {error}")
+            self._result.notes.append(f"A restore of the dumps of {name} will have to pull that image. " + str(error))
             return
         self._record_image(image_id, snapshot)
 
@@ -466,7 +466,8 @@ def _name_data_in_errors(items: t.Iterable[object]) -> t.Iterator[None]:
     try:
         yield
     except OSError as error:
-        raise CopyFailed(f"back up {names_of(items)}", str(error), "Check the disk and its free space") from error
+        remedy = "Check the disk and its free space"
+        raise CopyFailed(f"back up {names_of(items)}", say.quoted(error), remedy) from error
     except CopyFailed as error:
         if error.attempted.startswith("run restic"):
             error.attempted += f" for {names_of(items)}"

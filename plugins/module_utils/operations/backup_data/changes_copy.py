@@ -12,6 +12,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.files import trees
 from ...data.incremental.live_tree import LiveTree
 from ...data.staged import partial_trees
@@ -127,7 +128,7 @@ class ChangesCopy:
             for path, first in further_names.items():
                 os.link(self._target + first, self._target + path, follow_symlinks=False)
         except OSError as error:
-            raise CopyFailed(attempted, str(error), trees.DISK_REMEDY) from error
+            raise CopyFailed(attempted, say.quoted(error), trees.DISK_REMEDY) from error
 
     def _find_changes(self, require_time: t.Callable[[], object]) -> tuple[dict[bytes, bytes], int]:
         """Find the changed entries.

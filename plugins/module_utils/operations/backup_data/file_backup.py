@@ -11,6 +11,7 @@ import itertools
 import time
 import typing as t
 
+from ... import say
 from ...data.files import trees
 from ...data.incremental import timestamps
 from ...data.incremental.live_tree import LiveTree
@@ -81,14 +82,14 @@ class FileBackup:
 
     def _why_in_full(self, item: Item) -> str:
         if self._host.params["full_copy"]:
-            return "full_copy is set"
+            return say.option("full_copy") + " is set"
         return "it is small" if self.is_small else timestamps.why_untrusted(item.location.path)
 
     @property
     def _reason(self) -> str:
         for item in self._items:
             if why := self._why_in_full(item):
-                return f"All of {item} is copied, because {why}"
+                return f"All of {item} is copied, because " + why
         return self.fallback.rstrip(".") or "That is what changes while the backup runs"
 
     def store_live(self) -> t.Iterator[FileBackupOutcome]:

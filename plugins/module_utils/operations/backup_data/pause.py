@@ -13,6 +13,7 @@ import math
 import time
 import typing as t
 
+from ... import say
 from ...data.containers.docker_command import DockerCommand
 from ...data.containers.freezer import Freezer
 from ...data.files import trees
@@ -25,10 +26,11 @@ from ...results.data_backup import PauseSpan
 from ...wait import watch
 from .local_copy import LocalCopy
 
+LIVE_LABEL = say.literal("quorate.swarm.backup.method=live")
 #: Ends the remedy for a copy that does not fit into a pause, or onto the disk.
 WAYS_OUT = (
     "use a recipe or a dump command, exclude the busy files, move the data to a file system with reflinks such as XFS, or "
-    "accept an inconsistent copy with the label quorate.swarm.backup.method=live"
+    "accept an inconsistent copy with the label " + LIVE_LABEL
 )
 _ATTEMPTS = 3
 #: A service in a crash loop often prevents the copy from beginning. Such a try costs little, so it has its own limit.
@@ -126,7 +128,7 @@ class Pause:
                     target.make(attempted=attempted, timeout=deadline - time.monotonic())
             except CopyFailed as error:
                 if error.details.get("expired") and running:
-                    remedy = f"Raise pause_limit, {WAYS_OUT}"
+                    remedy = say.text("Raise {}, {}", say.option("pause_limit"), WAYS_OUT)
                     raise CopyFailed(attempted, f"the pause limit of {self._limit} s was reached", remedy) from None
                 self._require_undisturbed(locations, before, attempted)
                 raise
@@ -175,7 +177,7 @@ class Pause:
         except EngineError as error:
             if self._paused_state(container["Id"]).get("Status") != "running":
                 raise _disturbed(attempted, _NotPaused) from None
-            cause = f"the engine could not pause {name_of(container)} ({error.cause})"
+            cause = say.text("the engine could not pause {} ({})", name_of(container), error.cause)
             raise _Disturbed(attempted, cause, "Run again, or use a dump command") from error
         self._paused_state(container["Id"])
 
@@ -201,10 +203,10 @@ class Pause:
                 if self._paused_state(container["Id"]).get("Paused"):
                     self._engine.call("POST", f"/containers/{container['Id']}/unpause", attempted="unpause it")
             except SwarmError as error:
-                failures.append(f"{name_of(container)}: {error}")
+                failures.append(say.text("{}: {}", name_of(container), error))
         if failures:
-            remedy = "The host tries again by itself. Check with: docker ps --filter status=paused"
-            raise DaemonFailed("unpause all containers", " ".join(failures), remedy)
+            remedy = "The host tries again by itself. Check with: " + say.command("docker ps --filter status=paused")
+            raise DaemonFailed("unpause all containers", say.join(" ", failures), remedy)
 
     def _states(self, locations: t.Sequence[Location]) -> dict[str, tuple[str, str]]:
         """The status and the start time of each writer that has ever run, by ID."""

@@ -12,6 +12,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.files import trees
 from ...data.volumes.locations import Location
 from ...errors import CopyFailed, Refused
@@ -115,10 +116,10 @@ class Forecast:
     def _too_slow(self, duration: str, limit: int) -> Refused:
         amount = f"{size_text(self.copied)} in {self.entries} entries"
         cause = f"copying {amount} takes {duration}, so the pause limit of {limit} s would be reached"
-        return self._refusal(self._attempted, cause, "Raise pause_limit")
+        return self._refusal(self._attempted, cause, "Raise " + say.option("pause_limit"))
 
     def _refusal(self, attempted: str, cause: str, remedy: str, reason: str = "") -> Refused:
         if not reason:
             largest = max(self._needs, key=lambda need: need.cost.allocated).cost.largest
             reason = self._reason + (f"; the largest file is {largest}" if largest else "")
-        return Refused(attempted, f"{cause}. {reason}", f"Nothing was paused for it. {remedy}, {WAYS_OUT}")
+        return Refused(attempted, cause + ". " + reason, "Nothing was paused for it. " + remedy + ", " + WAYS_OUT)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ... import say
 from ...data.store.repository_labels import PREFIX, VERSION
 from ...errors import Refused, SwarmError
 from ...module import Host
@@ -27,6 +28,6 @@ def add_repository_labels(host: Host) -> RepositoryLabelsResult:
     except SwarmError as error:
         if host.params["required"]:
             raise
-        host.warn(f"{error} Until a backup has recorded them, a repository that vanishes is created again.")
+        host.warn(say.text("{} Until a backup has recorded them, a repository that vanishes is created again.", error))
         return RepositoryLabelsResult(changed=False)
     return RepositoryLabelsResult(changed=is_lacking)

@@ -11,6 +11,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.containers.scripts import ENDING_TIME
 from ...data.incremental.live_tree import LiveTree
 from ...data.incremental.parents import Parent, Parents
@@ -91,8 +92,8 @@ class Uploads:
 
     def out_of_time(self, what: object) -> TimedOut:
         cause = f"the time limit of {self._params['time_limit']} s was reached"
-        remedy = "The next backup continues the upload. To finish sooner, raise time_limit or the schedule's timeout"
-        return TimedOut(f"back up {what}", cause, remedy)
+        remedy = "The next backup continues the upload. To finish sooner, raise {} or the schedule's timeout"
+        return TimedOut(f"back up {what}", cause, say.text(remedy, say.option("time_limit")))
 
     def repository(self, what: object, size: int = 0, new_size: int = 0, seconds: float = 0) -> DataRepository:
         """The repository for the next transfer, given the total and the new bytes."""

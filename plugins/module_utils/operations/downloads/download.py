@@ -11,6 +11,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.containers.docker_command import DockerCommand, OneOff
 from ...data.containers.image_store import has_containerd_store, pull_problem
 from ...data.files.routes import ROUTE_OPTION
@@ -159,9 +160,10 @@ class Downloader:
                 return name
         raise Refused(
             f"get image {image_name(image)}",
-            f"the image was saved for {image.architecture}, but this engine needs {self._architecture}; {problem}",
+            f"the image was saved for {image.architecture}, but this engine needs {self._architecture}; " + problem,
             f"Use a host with {image.architecture}, or make the registry available. Or build or load an image that "
-            f"runs on this host, and mark it as the replacement: docker tag IMAGE {restored_tag(image.id)}",
+            "runs on this host, and mark it as the replacement: "
+            + say.command("docker tag IMAGE {}", restored_tag(image.id)),
         )
 
     def architecture_obstacle(self, image: ImageStep) -> Refused | None:
@@ -253,7 +255,7 @@ class Downloader:
         return (
             f"Image {image.id[:19]} has another ID on this host, which uses the other image store, so a service that "
             "names it by ID cannot start. Pin a service with local data to this node first, then run: "
-            f"docker service update --no-resolve-image --image {restored_tag(image.id)} SERVICE"
+            + say.command("docker service update --no-resolve-image --image {} SERVICE", restored_tag(image.id))
         )
 
     def local_name(self, name: str) -> str:

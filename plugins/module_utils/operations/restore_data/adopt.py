@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import os
 import re
-import shlex
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.files import trees
 from ...data.volumes.lineage import read_lineage, write_lineage
 from ...data.volumes.locations import Location, Volumes, containers_using, is_started, obstacle_of
@@ -84,7 +84,8 @@ def _require_movable(volumes: Volumes, old: Location, new: Location) -> None:
             remedy = f"Mount it in {target.parent} instead, move any other files of the volume there, and run again"
             raise Refused(f"rename {old}", f"a file system is mounted on {mount}", remedy)
     if os.path.lexists(target) and not trees.has_only_directories(target):
-        remedy = f"Run again after: mv -T {shlex.quote(str(target))} {shlex.quote(f'{target}.{trees.aside_suffix()}')}"
+        move = say.command("mv -T {} {}", target, f"{target}.{trees.aside_suffix()}")
+        remedy = say.text("Run again after: {}", move)
         raise Refused(f"rename {old}", f"{target} is a link or has links", remedy)
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from ... import say
 from ...data.containers.docker_command import DockerCommand
 from ...data.files import network
 from ...data.files.shares import is_stalled
@@ -46,7 +47,7 @@ def revert(host: Host) -> DataRestoreResult:
     begun = [leftover for leftover in given if leftover.progress in ("moving", "moved")]
     overwritten = [leftover for leftover in begun if UndoRecord.read(leftover.workspace.path).id]
     if overwritten and not host.params["give_up"]:
-        remedy = "Finish the restore, or undo it. If neither works, set give_up=true"
+        remedy = say.text("Finish the restore, or undo it. If neither works, {}", say.switch("give_up", "=true"))
         raise Refused(_ATTEMPTED, f"{overwritten[0].location} was overwritten in place", remedy)
     begun = [leftover for leftover in begun if leftover.is_taken or leftover not in overwritten]
     for leftover in begun:
@@ -83,11 +84,12 @@ def discard(host: Host) -> DataRestoreResult:
         DockerCommand(host.params).remove_one_off()
     for leftover in found:
         if kept := leftover.keep_if_written():
-            result.notes.append(
-                f"The restored data of {leftover.location} has been written to, and is kept in {network.display_path(kept)}."
-            )
+            path = say.literal(network.display_path(kept))
+            note = say.text("The restored data of {} has been written to, and is kept in {}.", leftover.location, path)
+            result.notes.append(note)
         if leftover.is_given_up and leftover.set_aside:
-            result.notes.append(f"What was written to {leftover.location} meanwhile is in {leftover.set_aside}.")
+            path = say.literal(leftover.set_aside)
+            result.notes.append(say.text("What was written to {} meanwhile is in {}.", leftover.location, path))
         leftover.discard()
     remove_leftovers(volumes, "restore")  # for volumes that do not exist
     stop_awaiting(volumes, [leftover.location for leftover in found])

@@ -15,6 +15,7 @@ import threading
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.staged.staging import Staging
 from ...data.store.entries import StoredEntry, read_snapshot, walk
 from ...data.store.repository import DataRepository
@@ -121,7 +122,7 @@ class SnapshotComparison:
                 elif _has_bytes(self._root, content):
                     self._unsure.clear()
         except (OSError, tarfile.TarError) as error:
-            raise CopyFailed(f"compare {self._root} with its copy", str(error), "Run again") from error
+            raise CopyFailed(f"compare {self._root} with its copy", say.quoted(error), "Run again") from error
 
     def _compare_archive(self, content: t.IO[bytes]) -> None:
         with tarfile.open(fileobj=content, mode="r|", bufsize=_CHUNK) as archive:

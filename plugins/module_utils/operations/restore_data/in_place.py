@@ -15,6 +15,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.files import trees
 from ...data.files.private import PrivatePlaces, stray_secret
 from ...data.incremental import timestamps
@@ -88,12 +89,15 @@ def undo_snapshots(host: Host, repository: DataRepository, steps: t.Iterable[Sna
             _require_whole(stored, f"undo the restore {params['undo']}")
         if not own:
             cause = f"it has not overwritten {data_names(given)} on this node"
-            remedy = (
+            option = say.options({"restore_data_nodes": "NODE=none"})
+            remedy = say.text(
                 "Name only the volumes that were restored in place, and repeat the restore_data_nodes of that restore. "
-                "Leave out a node that had nothing to overwrite with -e restore_data_nodes=NODE=none. "
-                "If the node has joined anew since, restore the "
-                f"snapshot that has the tags {UNDO_TAG},point={params['undo']} AND a tag place= by hand, as "
-                "docs/reference/recovery_point_format.md describes. Those without place= are incomplete"
+                "Leave out a node that had nothing to overwrite with {}. If the node has joined anew since, restore the "
+                "snapshot that has the tags {},point={} AND a tag place= by hand, as "
+                "docs/reference/recovery_point_format.md describes. Those without place= are incomplete",
+                option,
+                UNDO_TAG,
+                params["undo"],
             )
             raise Refused(f"undo the restore {params['undo']}", cause, remedy)
         tags, snapshot = min(own, key=lambda pair: pair[0]["point"])
@@ -243,8 +247,9 @@ class Overwrite:
         try:
             self._downloader.download(self._snapshot, [self._workspace])
         except SwarmError as error:
-            where = f"The partly overwritten files of {self.staging.location} are in {self.staging.taken_data}"
-            error.remedy = f"{error.remedy.rstrip('.')}. {where}" if error.remedy else where
+            files = say.literal(self.staging.taken_data)
+            where = say.text("The partly overwritten files of {} are in {}", self.staging.location, files)
+            error.remedy = error.remedy.rstrip(".") + ". " + where if error.remedy else where
             raise
         self.staging.mark_ready()
 

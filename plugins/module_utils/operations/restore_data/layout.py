@@ -12,10 +12,10 @@ from __future__ import annotations
 import collections
 import dataclasses
 import os
-import shlex
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.files import trees
 from ...data.files.network import SERVER_ENTRIES
 from ...data.files.route_plan import RoutePlan
@@ -228,12 +228,11 @@ def _link(path: Path) -> str:
 def _mismatch(path: Path, staged: Path) -> tuple[str, str]:
     """The cause and the remedy for a path that differs between this host and the backup."""
     start = f"another copy or a mount is reached through {path}, which is"
-    quoted = shlex.quote(str(path))
-    move = f"mv -T {quoted} {quoted}.{trees.aside_suffix()}"
+    move = say.command("mv -T {} {}", path, f"{path}.{trees.aside_suffix()}")
     if _is_file(staged):
         return f"{start} a file in this copy", "Restore only one of the two"
     if not _link(staged):
-        return f"{start} a link on this host, but a directory in this copy", f"Run again after: {move}"
-    first = move if os.path.lexists(path) else f"mkdir -p {shlex.quote(str(path.parent))}"
-    remedy = f"Run again after: {first} && ln -s -- {shlex.quote(_link(staged))} {quoted}"
+        return f"{start} a link on this host, but a directory in this copy", say.text("Run again after: {}", move)
+    first = move if os.path.lexists(path) else say.command("mkdir -p {}", path.parent)
+    remedy = say.text("Run again after: {}", say.command("{} && ln -s -- {} {}", first, _link(staged), path))
     return f"{start} a link to {_link(staged)} in this copy, but not on this host", remedy

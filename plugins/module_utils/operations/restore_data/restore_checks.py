@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import collections
 import os
-import shlex
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.containers.image_store import image_store
 from ...data.files import trees
 from ...data.staged.staging import Staging
@@ -35,9 +35,10 @@ _IMAGE_REMEDY = (
     "Start its registry, or log in to a private one with docker login as root on this host, or load the image with docker load."
     " Then run again"
 )
+_IN_PLACE = say.options({"restore_data_in_place": "true"})
 _WITHOUT_ROOM = (
     ", but keep the current data. For single files, use quorate.swarm.restore_files. To store the current data in the "
-    "repository and then overwrite it, add -e restore_data_in_place=true"
+    "repository and then overwrite it, add " + _IN_PLACE
 )
 
 
@@ -131,11 +132,11 @@ class DataRestoreChecks:
         state = self._host.state.path
         if not (state / RAFT).is_dir():
             return "Start it, and run again"
-        move = shlex.join(["mv", str(state), f"{state}.quarantine-{utc_stamp()}"])
-        start = shlex.join(["systemctl", "start", self._host.params["service_name"]])
+        aside = f"{state}.quarantine-{utc_stamp()}"
+        command = say.command("mv {} {} && systemctl start {}", state, aside, self._host.params["service_name"])
         return (
             "Start it, and run again. If you are restoring the whole swarm, this former manager must start without its "
-            f"swarm state. Run on this host: {move} && {start}"
+            "swarm state. Run on this host: " + command
         )
 
     def _check_snapshots(self) -> None:
@@ -222,7 +223,8 @@ class DataRestoreChecks:
 
 def _lost(what: str, snapshot: str) -> Refused:
     cause = f"the repository lacks {what} (snapshot {snapshot[:8]})"
-    return Refused("restore data", cause, "Choose another recovery point: add -e swarm_recovery_point=ID")
+    remedy = say.text("Choose another recovery point: add {}", say.options({"swarm_recovery_point": "ID"}))
+    return Refused("restore data", cause, remedy)
 
 
 def unfinished_moves(download: Download, *, is_in_place: bool) -> t.Iterator[Refused]:
@@ -238,11 +240,8 @@ def unfinished_moves(download: Download, *, is_in_place: bool) -> t.Iterator[Ref
             cause = "the restore of another recovery point was interrupted while it moved the files"
             yield Refused(attempted, cause, "Finish that restore first")
         elif not is_in_place:
-            yield Refused(
-                attempted,
-                "its restore in place is unfinished",
-                "To finish it, run restore_data with -e restore_data_in_place=true",
-            )
+            remedy = say.text("To finish it, run restore_data with {}", _IN_PLACE)
+            yield Refused(attempted, "its restore in place is unfinished", remedy)
 
 
 def require_movable(staging: Staging, verb: str = "restore") -> None:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 from pathlib import Path
 
+from ... import say
 from ...data.containers.image_store import image_store
 from ...data.files import trees
 from ...data.store.restore_steps import ImageStep, parse_images
@@ -124,7 +125,7 @@ class HostImages:
             if image.optional != optional:
                 continue
             if problem := self.problems.get(name) or self._downloader.renamed_problem(image):
-                problems[name] = str(problem)
+                problems[name] = say.text("{}", problem)
         return problems
 
     def skipped(self) -> dict[str, str]:
@@ -132,9 +133,10 @@ class HostImages:
         problems = {**self.failed(optional=True), **self._foreign}
         for name, image in () if self._context.replaces else self._named.items():
             if not image.optional and (tag := self._downloader.taken_tag(image)):
+                command = say.command("docker tag {tag} {tag}-replaced && docker rmi {tag}", tag=tag)
                 problems[name] = (
                     f"{tag} is not known to be the saved image here, and is NOT replaced. To get the saved one, run "
-                    f"'docker tag {tag} {tag}-replaced && docker rmi {tag}' on that host, repeat this run, and restart its services"
+                    + say.text("'{}' on that host, repeat this run, and restart its services", command)
                 )
         return problems
 

@@ -101,9 +101,10 @@ def _content_notes(entry: PlannedDownload) -> t.Iterator[str]:
         and not found.controls_logins
         and owner not in ("0", str(location.path.stat().st_uid))
     ):
+        command = say.playbook("restore_data", {"restore_data": location.data.selector})
         yield say.warning(
-            f"The {download} belonged to user {owner}, and has another owner now. If its service cannot write there, "
-            f"run: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': location.data.selector})}"
+            f"The {download} belonged to user {owner}, and has another owner now. If its service cannot write there, run: "
+            + command
         )
 
 
@@ -122,7 +123,7 @@ def _guard_notes(context: RestoreContext, plan: DownloadPlan) -> t.Iterator[str]
         if guard and guard.is_set and not context.host.check and not plan.entries[destination.download].is_wanted:
             yield (
                 f"{destination.location} cannot be mounted until its data has arrived. If you give up the restore, "
-                f"run on that host: {guard.lifting_command}"
+                "run on that host: " + guard.lifting_command
             )
 
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import shlex
 import typing as t
 from pathlib import Path
 
@@ -38,8 +37,8 @@ class _DisplacedLink:
 
     @property
     def remedy(self) -> str:
-        move = shlex.join(["mv", "-T", str(self.path), f"{self.path}.{trees.aside_suffix()}"])
-        return f"To get the link, run on that host before the restore: {move}"
+        move = say.command("mv -T {} {}", self.path, f"{self.path}.{trees.aside_suffix()}")
+        return say.text("To get the link, run on that host before the restore: {}", move)
 
 
 class RouteRestore:
@@ -76,7 +75,7 @@ class RouteRestore:
 
     def notes(self, coming: t.Container[Download]) -> list[str]:
         """The warnings about this host's links and disks. `coming` has the downloads that it gets."""
-        links = [f"{link.cause}. {link.remedy}" for link in self._displaced_links(coming)]
+        links = [say.text("{}. {}", link.cause, link.remedy) for link in self._displaced_links(coming)]
         return [say.warning(text) for text in dict.fromkeys([*links, *self._disk_notes(coming)])]
 
     def obstacles(self, coming: t.Container[Download]) -> list[Refused]:

@@ -152,7 +152,8 @@ def start(
         for key in sorted(stopped.keys() & unawaited):
             _release_unawaited(host, key, is_placed=key not in resting)
     if problems or late:
-        remedy = "The data is in place. See docker service ps --no-trunc SERVICE, and run again to finish"
+        command = say.command("docker service ps --no-trunc SERVICE")
+        remedy = say.text("The data is in place. See {}, and run again to finish", command)
         raise UpdateFailed("start the services", say.join(" ", [*problems.values(), *late.values()]), remedy)
     return result
 
@@ -186,7 +187,7 @@ def _release_unawaited(host: Host, service_id: str, *, is_placed: bool) -> None:
         try:
             _start_tasks(host, service_id, spec)
         except TimedOut as error:
-            host.warn(f"Could not {error.attempted}: {error.cause}. Swarm will choose its node.")
+            host.warn(say.text("Could not {}: {}. Swarm will choose its node.", error.attempted, error.cause))
     write_spec(host.engine, service_id, _final_spec(spec))
     forget_previous_spec(host.engine, service_id, attempted=f"update the service {spec['Name']}")
 
@@ -195,18 +196,17 @@ def _strayed_tasks(host: Host, wanted: Json, spec: Json) -> str:
     """Describe each task that a deployment has started on a node without its data."""
     if "Replicated" not in spec["Mode"]:
         return ""
-    names = {node.id: node.hostname for node in host.engine.nodes()}
+    names = {node.id: say.node(node.hostname) for node in host.engine.nodes()}
     data_nodes = dict(enumerate(wanted["nodes"], 1))
     occupied = occupied_slots(dict(spec), host.engine.tasks(service_id=wanted["id"]))
     sentences = []
     for slot, node_id in sorted(occupied.items()):
         data_node = data_nodes.get(slot, node_id)
         if node_id != data_node:
-            sentences.append(
-                f"A deployment has started {spec['Name']}.{slot} on {names.get(node_id, node_id)}, "
-                f"but its data is on {names.get(data_node, data_node)}."
-            )
-    return " ".join(sentences)
+            here, there = (names.get(key, key) for key in (node_id, data_node))
+            task = f"{spec['Name']}.{slot}"
+            sentences.append(say.text("A deployment has started {} on {}, but its data is on {}.", task, here, there))
+    return say.join(" ", sentences)
 
 
 def _await_tasks(host: Host, services: t.Sequence[Json], probation: float, observe: Observer | None) -> dict[str, str]:
@@ -249,5 +249,5 @@ def _not_running(host: Host, services: t.Iterable[Json], tasks: t.Sequence[Task]
             failed = max((task for task in own if task.error), key=lambda task: task.created, default=None)
             status = service["ServiceStatus"]
             text = f"{service['Spec']['Name']}: {status['RunningTasks']} of {status['DesiredTasks']} tasks run"
-            found[service["ID"]] = f"{text} ({failed.error})." if failed else f"{text}."
+            found[service["ID"]] = say.text("{} ({}).", text, say.quoted(failed.error)) if failed else f"{text}."
     return found

@@ -10,6 +10,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.files import trees
 from ...data.staged.staging import CONTENT, Staging
 from ...data.volumes.locations import Volumes
@@ -131,4 +132,4 @@ def disk_errors(attempted: str) -> t.Iterator[None]:
     try:
         yield
     except OSError as error:
-        raise CopyFailed(attempted, str(error), "Check the path, its permissions and the free space") from error
+        raise CopyFailed(attempted, say.quoted(error), "Check the path, its permissions and the free space") from error

@@ -100,7 +100,7 @@ class DataVerification:
             self._downloader.repository_for(snapshot).read_all(snapshot.snapshot, entry)
         untested = ["the restore command" if any(snapshot.restore for snapshot in snapshots) else "writing the files"]
         untested += ["the check command"] if trial["check"] else []
-        return TrialResult("read", limitation=f"{shortage}, so this did NOT test {' or '.join(untested)}")
+        return TrialResult("read", limitation=shortage + f", so this did NOT test {' or '.join(untested)}")
 
     def _require_room(self, snapshots: t.Sequence[SnapshotStep]) -> None:
         needed = sum(self._downloader.needed_bytes(snapshot, data) for snapshot in snapshots for data in snapshot.data)

@@ -136,9 +136,9 @@ class ImageRestore:
         The cleanup that has removed an image may have taken the volumes too.
         """
         if service.name in self._lost and not self._swarm.workloads.policy.allow_empty:
-            remedy = say.text(
+            remedy = (
                 t"To restore the image and the data, add {say.options({'restore_data': f'service/{service.name}'})}. "
-                t"To start the service on an empty volume, add -e swarm_allow_empty_volumes=true"
+                t"To start the service on an empty volume, add {say.options({'swarm_allow_empty_volumes': 'true'})}"
             )
             raise Refused(f"restore only the image of service {service.name}", self._lost[service.name], remedy)
 
@@ -171,11 +171,11 @@ class ImageRestore:
         eligible = [key for key in eligible if key in swarm.facts]
         homes = self._homes(service)
         if away := sorted({swarm.workloads.hostname(key) for key in homes.values() if key not in eligible}):
-            cause = f"its data is on {', '.join(away)}, where it cannot run or which does not answer"
+            cause = t"its data is on {say.nodes(away)}, where it cannot run or which does not answer"
             raise Refused(
                 attempted,
                 cause,
-                f"Bring that node back, or restore the data too: add {say.options({'restore_data': f'service/{service.name}'})}",
+                t"Bring that node back, or restore the data too: add {say.options({'restore_data': f'service/{service.name}'})}",
             )
         if not eligible:
             raise Refused(attempted, "no host of this run can take its tasks", "Check its constraints, and the nodes")
@@ -191,9 +191,8 @@ class ImageRestore:
             return recorded
         located = self._located[service.name]
         if unclear := next((task for task in located if not task.home and task.candidates), None):
-            cause = (
-                f"{' and '.join(map(self._swarm.workloads.hostname, unclear.candidates))} have data of {unclear.name}"
-            )
+            hostnames = map(self._swarm.workloads.hostname, unclear.candidates)
+            cause = t"{say.join(' and ', map(say.node, hostnames))} have data of {unclear.name}"
             remedy = "Pin the service to the node with its current data first"
             raise Refused(f"restore the image of service {service.name}", cause, remedy)
         return {task.slot: task.home for task in located if task.home}
@@ -222,9 +221,8 @@ class ImageRestore:
             nodes = [homes.get(slot) or next(free) for slot in slots]
         self.names.append(name)
         self.services.append(ServiceStep(facts.id, list(nodes), choice=dict(IMAGE_ONLY)))
-        self.lines.append(
-            f"service {name} is down, and will start on {', '.join(map(self._swarm.workloads.hostname, nodes))}"
-        )
+        where = say.nodes(map(self._swarm.workloads.hostname, nodes))
+        self.lines.append(say.text(t"service {name} is down, and will start on {where}"))
 
     def _why_left_alone(self, service: Service) -> str:
         facts = service.facts

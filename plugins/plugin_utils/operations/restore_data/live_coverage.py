@@ -27,10 +27,10 @@ def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget], data_po
     chosen_lineages = {copy.lineage for copy in chosen}
     for copy in (target.copy for target in targets):
         if copy.flaw is Flaw.SUBSTITUTE and copy.lineage not in chosen_lineages and any(use.slots for use in copy.uses):
-            cause = f"this repository has {point.describe(copy)} only from after its task had lost the original data"
+            cause = t"this repository has {point.describe(copy)} only from after its task had lost the original data"
             remedy = (
-                "If a secondary repository has an older recovery point, add -e swarm_data_use_copy=NAME. "
-                f"To take this copy anyway, add {say.options({'swarm_recovery_point': copy.point or point.id})}"
+                t"If a secondary repository has an older recovery point, add {say.options({'swarm_data_use_copy': 'NAME'})}. "
+                t"To take this copy anyway, add {say.options({'swarm_recovery_point': copy.point or point.id})}"
             )
             raise Refused(ATTEMPTED, cause, remedy)
 
@@ -58,7 +58,7 @@ def refuse_missed_tasks(swarm: SwarmData, point: Point, live: LiveRestore, succe
         "restore_data_nodes": {**succession.given_map(), node: host},
     }
     withdrawn = ["restore_data_confirmed"] if play.options.get("confirmed") else []
-    remedy = say.text(
+    remedy = (
         t"If it does not belong to {service}, add {succession.option_with({targets[0].copy.node_id: targets[0].host})}. "
         t"To REPLACE the data of {service} with it, {repetition(play, variables, withdrawn)}"
     )
@@ -94,9 +94,5 @@ def coverage_lines(swarm: SwarmData, live: LiveRestore, selectors: t.Sequence[Se
             )
     removed = {use.service for target in live.targets for use in target.copy.uses} - swarm.services.keys()
     if names := ",".join(f"service/{name}" for name in sorted(removed)):
-        yield (
-            say.text(
-                t"To recreate the removed services that used this data, run after the restore: "
-                t"ansible-playbook quorate.swarm.bring_back {say.options({'bring_back': names})}"
-            )
-        )
+        command = say.playbook("bring_back", {"bring_back": names})
+        yield say.text(t"To recreate the removed services that used this data, run after the restore: {command}")

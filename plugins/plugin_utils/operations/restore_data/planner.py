@@ -60,7 +60,7 @@ _RESUMED = (
     "the restore"
 )
 _FINISH_OR_UNDO = "The services stay stopped until you run the same command again, or undo the restore as shown above."
-_RUN_AGAIN = f"The services stay stopped until you run the same command again, or cancel the restore: {CANCEL}"
+_RUN_AGAIN = "The services stay stopped until you run the same command again, or cancel the restore: " + CANCEL
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -131,9 +131,7 @@ def begin(play: Play) -> RestoreDataRequest:
     options = play.options_for(RestoreDataOptions)
     selectors, images = parse_request(options.restore_data)
     if not (selectors or images or options.cancel):
-        remedy = (
-            "Name a service, or else stack/NAME, volume/NAME, a path or image/SERVICE: add -e restore_data=service/NAME"
-        )
+        remedy = t"Name a service, or else stack/NAME, volume/NAME, a path or image/SERVICE: add {say.options({'restore_data': 'service/NAME'})}"
         raise Refused(ATTEMPTED, "no data is named", remedy)
     swarm = recreation.only_swarm(play, ATTEMPTED)
     run = this_run("restore_data", swarm.infos)
@@ -225,14 +223,15 @@ def plan(play: Play) -> RestoreDataPlan:
         _refuse_second_rollback(updated, stopped.keys() - {service.name for service in unfinished}, targets)
         lines.append(
             say.warning(
-                f"the unfinished restore starts over, because {', '.join(updated)} has changed since. To keep the data that it "
-                f"has put in place, with all later changes, run instead: {CANCEL}"
+                t"the unfinished restore starts over, because {', '.join(updated)} has changed since. To keep the data that it "
+                t"has put in place, with all later changes, run instead: {CANCEL}"
             )
         )
     reminders += live.scaled_down_lines()
     reminders += abandoned_undos((service.spec for service in stopped.values()), undo)
     if not undo and any(kept_points([service], play.shared.swarm_recovery_point) for service in stopped.values()):
-        lines.append("The unfinished restore keeps its copies. For others, add -e swarm_data_points=service/NAME=ID")
+        option = say.options({"swarm_data_points": "service/NAME=ID"})
+        lines.append(say.text(t"The unfinished restore keeps its copies. For others, add {option}"))
     lines += [
         *succession.left_out(point, omitted),
         *choice.lines,
@@ -252,6 +251,7 @@ def plan(play: Play) -> RestoreDataPlan:
     by_host = restoring.host_steps(play, point, [*targets, *missing], images, ATTEMPTED, environments)
     for own in by_host.values() if undo else ():
         own.origins = dict.fromkeys(own.origins, f"as it was before the restore {undo}")
+        own.inconsistent = []
         own.partial = []  # only the hosts know what the stored data excludes
     return RestoreDataPlan(
         steps=by_host,
@@ -308,7 +308,7 @@ def _without_network(copies: t.Sequence[Copy]) -> list[Copy]:
     local = [copy for copy in copies if not copy.is_network]
     if not local:
         cause = f"{', '.join(str(copy.data) for copy in copies)} is network storage, which other clients may use"
-        raise Refused(ATTEMPTED, cause, "To replace its content, add -e restore_data_network=true")
+        raise Refused(ATTEMPTED, cause, t"To replace its content, add {say.options({'restore_data_network': 'true'})}")
     return local
 
 
@@ -322,7 +322,7 @@ def _refuse_second_rollback(updated: t.Sequence[str], released: set[str], target
                 f"{min(writers)}, which runs again"
             )
             names = ",".join(f"service/{name}" for name in updated)
-            remedy = say.text(
+            remedy = (
                 t"To restore only the data of {', '.join(updated)} again, add {say.options({'restore_data': names})}. "
                 t"To keep all data as it is, or before you restore all of it again, run: {CANCEL}"
             )
@@ -331,7 +331,7 @@ def _refuse_second_rollback(updated: t.Sequence[str], released: set[str], target
 
 def _refuse_mixtures(unfinished: UnfinishedRestores, point: str, targets: t.Iterable[RestoreTarget]) -> None:
     """Refuse to start a service on data that an interrupted run has half replaced."""
-    remedy = f"Finish that restore first, or cancel it: {CANCEL}"
+    remedy = t"Finish that restore first, or cancel it: {CANCEL}"
     if mixed := unfinished.mixed_with_other_point(point):
         cause = f"the restore of another recovery point has replaced only a part of the data of {', '.join(mixed)}"
         raise Refused(ATTEMPTED, cause, remedy)
@@ -350,7 +350,7 @@ def _refuse_dumps_of_subpaths(swarm: SwarmData, point: Point, targets: t.Iterabl
         uses = (service.use_of(mount, []) for mount in service.mounts if mount["Source"] in templates)
         if subpath := next((use.subpath for use in uses if use.subpath and not use.read_only), ""):
             cause = (
-                f"{point.describe(target.copy)} is a dump, and service {service.name} mounts only its subpath {subpath}"
+                t"{point.describe(target.copy)} is a dump, and service {service.name} mounts only its subpath {subpath}"
             )
             remedy = "Extract the dump by hand (docs/reference/recovery_point_format.md), and make a new recovery point, which has the whole volume"
             raise Refused(ATTEMPTED, cause, remedy)
@@ -438,7 +438,7 @@ def replaced(play: Play) -> Plan:
     stopped = play.outcome("stopped_again", DataServicesResult)
     failures = restoring.describe(play, _last_move(play), planned.steps, is_done=True).failures
     if planned.services and stopped.value is None:
-        failures.append(f"{stopped.cause or 'The manager did not answer'}.")
+        failures.append(say.text(t"{stopped.cause or 'The manager did not answer'}."))
     if failures:
         return Plan(failures=[*failures, *([_FINISH_OR_UNDO, GIVE_UP] if planned.in_place else [_RUN_AGAIN])])
     names = stopped.value.services if stopped.value else ()
@@ -485,8 +485,8 @@ def report(play: Play) -> Plan:
         if outcome.value:
             images += [(host, image) for image in outcome.value.images if image not in outcome.value.failed_images]
             summary.lines += [detail(f"{host}: loaded image {image}") for image in outcome.value.images]
-            summary.lines += [say.warning(f"{host}: {failure}") for failure in outcome.value.failed_images.values()]
-            summary.lines += [say.warning(f"{host}: {problem}") for problem in outcome.value.skipped_images.values()]
+            summary.lines += [say.warning(t"{host}: {failure}") for failure in outcome.value.failed_images.values()]
+            summary.lines += [say.warning(t"{host}: {problem}") for problem in outcome.value.skipped_images.values()]
             summary.lines += [
                 say.warning(f"{host}: {data.kind} {data.source} {_RESUMED}")
                 for data in outcome.value.data
@@ -497,7 +497,7 @@ def report(play: Play) -> Plan:
     service_states = service_lines([name for name in services if name not in failing], planned.names)
     summary.lines += map(detail, service_states)
     if planned.services and started.value is None:
-        summary.failures += [f"{started.cause or 'The manager did not answer'}.", _RUN_AGAIN]
+        summary.failures += [say.text(t"{started.cause or 'The manager did not answer'}."), _RUN_AGAIN]
     elif checked := play.outcome("applications", ApplicationsPlan).value:
         summary.failures += checked.failures
     results = {host: outcome.value for host, outcome in play.outcomes(_last_move(play), DataRestoreResult).items()}
@@ -513,7 +513,7 @@ def report(play: Play) -> Plan:
     source = f"as it was before the restore {planned.undo}" if planned.undo else f"from recovery point {planned.point}"
     summary.verdict = [
         outcome_sentence(moved, images, source, sorted(failing), has_failed=bool(summary.failures)),
-        *(f"  {line}" for line in (*service_states, *previous)),
+        *(say.prefixed("  ", line) for line in (*service_states, *previous)),
     ]
     restoring.report_older_data(summary, {} if planned.undo else summary.older)
     summary.closing_warnings = kept_copy_advice(failing, planned.kept_offers)
@@ -565,7 +565,7 @@ def cancel(play: Play) -> CancelPlan:
         planned.lines.append(detail("No restore is unfinished"))
         planned.verdict = ["No restore is unfinished, so nothing was cancelled."]
     unseen = sorted(node.hostname for node in swarm.nodes.values() if node.id not in swarm.facts)
-    planned.lines += [say.warning(f"{name} was not searched for downloads") for name in unseen]
+    planned.lines += [say.warning(t"{say.node(name)} was not searched for downloads") for name in unseen]
     return planned
 
 

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.storage import LocalData
 from ....module_utils.listing import abridged
 from ....module_utils.results.data_restore import DataRestoreResult
@@ -58,12 +58,12 @@ def previous_data_lines(moved: HostResults, steps: t.Mapping[str, HostSteps]) ->
         for data in replaced:
             name = str(LocalData(data.kind, data.source))
             if data.action == "overwritten":
-                yield f"What was written to {name} on {host} during the restore is in {data.set_aside}"
+                yield f"What was written to {name} on {host} during the restore is in " + say.literal(data.set_aside)
             elif name in steps[host].partial:
                 yield f"The paths of {name} that its backup excludes are ONLY in {data.set_aside} on {host}"
         names = [data.set_aside for data in replaced if data.action != "overwritten"]
         advice = f"The previous data is set aside on {host}. When you no longer need it"
         if volumes := [name for name in names if "/" not in name]:
-            yield f"{advice}, run there: docker volume rm {shlex.join(volumes)}"
+            yield say.text(t"{advice}, run there: {say.command(t'docker volume rm {say.words(volumes)}')}")
         if paths := [name for name in names if "/" in name]:
-            yield f"{advice}, delete: {shlex.join(paths)}"
+            yield say.text(t"{advice}, delete: {say.words(paths)}")

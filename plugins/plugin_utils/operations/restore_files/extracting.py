@@ -9,6 +9,7 @@ import dataclasses
 import posixpath
 import re
 
+from ....module_utils import say
 from ....module_utils.data.store.repository import STREAM
 from ....module_utils.data.store.restore_steps import ImageStep, SnapshotStep, VolumeStep
 from ....module_utils.errors import Refused
@@ -21,7 +22,7 @@ from ...stores.points.restore.restoring import dumping_service, image_step, save
 from .options import RestoreFilesOptions
 
 CONTROLLER = "localhost"
-_HOST_OPTION = "-e restore_files_host=HOST"
+_HOST_OPTION = say.options({"restore_files_host": "HOST"})
 #: Leaves room for the suffixes in a file name of 255 bytes.
 _LONGEST_NAME = 200
 
@@ -42,19 +43,19 @@ class ExtractStep:
 def extract_step(play: Play, point: Point, copy: Copy) -> ExtractStep:
     """Build the options of swarm_data_extract for one copy. Raises Refused."""
     options = play.options_for(RestoreFilesOptions)
-    attempted = f"restore {point.describe(copy)}"
+    attempted = say.text(t"restore {point.describe(copy)}")
     host = _host(play, point, copy, attempted)
     node_ids = {node.id for node in point.nodes if node.host == host}
     is_controller = host == CONTROLLER and not node_ids
     if is_controller and options.as_volume:
-        raise Refused(attempted, "a volume needs a Docker host", f"Name a node: add {_HOST_OPTION}")
+        raise Refused(attempted, "a volume needs a Docker host", t"Name a node: add {_HOST_OPTION}")
     name = _name(point, copy)
     images: list[ImageStep] = []
     if options.raw_dump:
         snapshot = _raw_dump(copy, attempted)
         name += ".dump"
     elif copy.method == "dump" and is_controller:
-        remedy = f"To get the dump itself, add -e restore_files_raw_dump=true. To build the files on a node, add {_HOST_OPTION}"
+        remedy = t"To get the dump itself, add {say.options({'restore_files_raw_dump': 'true'})}. To build the files on a node, add {_HOST_OPTION}"
         raise Refused(attempted, "it is a dump, and only a Docker host can build its files", remedy)
     else:
         snapshot, images = _files(play, point, copy)
@@ -69,7 +70,7 @@ def _host(play: Play, point: Point, copy: Copy, attempted: str) -> str:
     former = next((node.host or node.hostname for node in point.nodes if node.id == copy.node_id), copy.node_id)
     (host,) = matching([play.options_for(RestoreFilesOptions).host.strip() or former], known)
     if host not in known:
-        remedy = f"Name a host of the inventory, or localhost for the controller: add {_HOST_OPTION}"
+        remedy = t"Name a host of the inventory, or localhost for the controller: add {_HOST_OPTION}"
         raise Refused(attempted, f"the inventory has no host {host}", remedy)
     return host
 

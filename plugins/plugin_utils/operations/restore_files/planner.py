@@ -31,7 +31,9 @@ from .options import RestoreFilesOptions
 
 PLANNER = Planner(settings=["data"], subject=EACH_SWARM)
 _ATTEMPTED = "restore files"
-_TO_RESTORE = "add -e restore_files_directory=DIRECTORY, or for a new volume -e restore_files_as_volume=true"
+_TO_RESTORE = say.text(
+    t"add {say.options({'restore_files_directory': 'DIRECTORY'})}, or for a new volume {say.options({'restore_files_as_volume': 'true'})}"
+)
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -79,7 +81,7 @@ def plan(play: Play) -> FilesPlan:
     point = chosen.point
     selector = _checked_source(options)
     if selector is None:
-        copies = [f"  {_describe_copy(point, copy)}" for copy in point.copies]
+        copies = [say.text(t"  {_describe_copy(point, copy)}") for copy in point.copies]
         heading = point_lines(play, chosen, point.copies, changes_services=False, has_title=True)
         return FilesPlan(lines=[*heading, "It has:", *(copies or ["  no data"])])
     choice = CopyChoice(point, play.shared.swarm_data_from)
@@ -88,7 +90,7 @@ def plan(play: Play) -> FilesPlan:
     lines = [
         *point_lines(play, chosen, [copy], changes_services=False),
         *choice.lines,
-        f"Source: {_describe_copy(point, copy)}",
+        say.text(t"Source: {_describe_copy(point, copy)}"),
         *_caveats(point, copy),
     ]
     if options.directory or options.as_volume:
@@ -96,8 +98,8 @@ def plan(play: Play) -> FilesPlan:
             lines=lines, action="extract", chosen=copy, paths=paths, extract=extract_step(play, point, copy)
         )
     if copy.method == "dump":
-        remedy = f"To build its files, {_TO_RESTORE}"
-        raise Refused(f"list the files of {point.describe(copy)}", "it is a dump, which has no list of files", remedy)
+        remedy = t"To build its files, {_TO_RESTORE}"
+        raise Refused(t"list the files of {point.describe(copy)}", "it is a dump, which has no list of files", remedy)
     return FilesPlan(lines=lines, action="list", chosen=copy, paths=paths)
 
 
@@ -108,10 +110,12 @@ def _checked_source(options: RestoreFilesOptions) -> Selector | None:
     if options.directory and options.as_volume:
         raise Refused(_ATTEMPTED, "restore_files_directory and restore_files_as_volume are both set", "Set only one")
     if options.raw_dump and (options.paths or not options.directory):
-        remedy = "Omit restore_files_paths and restore_files_as_volume, and add -e restore_files_directory=DIRECTORY"
+        remedy = t"Omit restore_files_paths and restore_files_as_volume, and add {say.options({'restore_files_directory': 'DIRECTORY'})}"
         raise Refused(_ATTEMPTED, "restore_files_raw_dump writes one file into a directory", remedy)
     if len(selectors) > 1 or (not selectors and (has_destination or options.paths)):
-        remedy = "Add -e restore_files_source=NAME. To list the names: ansible-playbook quorate.swarm.restore_files"
+        remedy = (
+            t"Add {say.options({'restore_files_source': 'NAME'})}. To list the names: {say.playbook('restore_files')}"
+        )
         raise Refused(_ATTEMPTED, "restore_files_source must name one volume or bind mount", remedy)
     if options.max_entries < 1:
         raise Refused(_ATTEMPTED, f"restore_files_max_entries is {options.max_entries}", "Set it to 1 or more")
@@ -119,7 +123,7 @@ def _checked_source(options: RestoreFilesOptions) -> Selector | None:
 
 
 def _describe_copy(point: Point, copy: Copy) -> str:
-    return f"{point.describe(copy)} ({size_text(copy.size)}, {ORIGINS[copy.method]} of {copy.created})"
+    return say.text(t"{point.describe(copy)} ({size_text(copy.size)}, {ORIGINS[copy.method]} of {copy.created})")
 
 
 def _caveats(point: Point, copy: Copy) -> t.Iterator[str]:
@@ -160,17 +164,16 @@ def report(play: Play) -> FilesReport:
         result.verdict = [f"Recovery point {point.id} has no data."]
         if sources:
             option = say.options({"restore_files_source": sources[0] if len(sources) == 1 else "NAME"})
-            result.verdict = [f"Nothing was restored. To list the files of a volume or path, add {option}"]
+            result.verdict = [say.text(t"Nothing was restored. To list the files of a volume or path, add {option}")]
     result.stats = result.result_fields()
     return result
 
 
 def _failures(outcome: Outcome[t.Any], copy: Copy, host: str) -> list[str]:
-    failures = [f"{host}: {outcome.cause or 'the host did not answer'}."]
+    failures = [say.text(t"{host}: {outcome.cause or 'the host did not answer'}.")]
     if outcome.unreachable:
-        failures.append(
-            "To restore on another host, or on localhost for the controller, add -e restore_files_host=HOST"
-        )
+        option = say.options({"restore_files_host": "HOST"})
+        failures.append(say.text(t"To restore on another host, or on localhost for the controller, add {option}"))
     for path in outcome.read_as(_ExtractionFailure).error_details.missing:
         patterns = [pattern for pattern in copy.excludes if path in Excludes([pattern])]
         if patterns:
@@ -212,7 +215,7 @@ def _add_listed(result: FilesReport, listed: StoredFiles, copy: Copy) -> None:
         f"which have {size_text(listed.size)} in total. Nothing was restored."
     ]
     if listed.total > len(listed.files):
-        result.verdict.append(f"  To list all, add {say.options({'restore_files_max_entries': listed.total})}")
-        result.verdict.append("  To list one directory, add -e restore_files_paths=DIRECTORY")
-    result.verdict.append(f"  To restore these files, {_TO_RESTORE}")
+        result.verdict.append("  To list all, add " + say.options({"restore_files_max_entries": listed.total}))
+        result.verdict.append("  To list one directory, add " + say.options({"restore_files_paths": "DIRECTORY"}))
+    result.verdict.append(say.text(t"  To restore these files, {_TO_RESTORE}"))
     result.lines += [detail(line.strip()) for line in result.verdict]

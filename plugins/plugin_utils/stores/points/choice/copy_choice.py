@@ -50,9 +50,7 @@ class CopyChoice:
         if found is None:
             others = say.join(", ", (self._option_for(copy) for copy in own))
             remedy = (
-                say.text(t"Use one of {others}")
-                if own
-                else "Give the name of a volume or the path of a bind mount, and a node"
+                t"Use one of {others}" if own else "Give the name of a volume or the path of a bind mount, and a node"
             )
             raise Refused(f"use {_FROM}", f"the recovery point has no copy of {source} from {node_name}", remedy)
         return found
@@ -102,8 +100,8 @@ class CopyChoice:
             return self._preferred[found[0].data]
         current = list(self._without_stale(found))
         if len(current) > 1:
-            options = " or ".join(map(self._option_for, current))
-            raise Refused(attempted, f"several nodes had {found[0].data}", f"Choose one with {options}")
+            options = say.join(" or ", map(self._option_for, current))
+            raise Refused(attempted, f"several nodes had {found[0].data}", t"Choose one with {options}")
         return current[0]
 
     def _without_stale(self, copies: t.Sequence[Copy]) -> t.Iterator[Copy]:
@@ -143,14 +141,14 @@ class CopyChoice:
         preferred = [rival for rival in rivals if self.prefers(rival.copy)]
         current = [rival for rival in rivals if _is_used(rival.copy) or rival.copy.data not in in_use]
         if len(current) > 1 and not preferred:
-            names = " and ".join(self._point.describe(rival.copy) for rival in current)
+            names = say.join(" and ", (self._point.describe(rival.copy) for rival in current))
             options = say.join(" or ", (self._option_for(rival.copy) for rival in current))
-            cause = f"{names} would both be restored on {rivals[0].host}"
+            cause = t"{names} would both be restored on {rivals[0].host}"
             raise Refused(attempted, cause, t"Map these nodes to different hosts, or choose one with {options}")
         winner = next(iter(preferred or current or rivals))
         for loser in (rival.copy for rival in rivals if rival is not winner):
             if _is_used(loser) or loser.data not in in_use:
-                self.lines.append(f"Left out by {_FROM}: {self._point.describe(loser)}")
+                self.lines.append(say.text(t"Left out by {_FROM}: {self._point.describe(loser)}"))
             else:
                 self._note_stale(loser)
         return winner
@@ -160,7 +158,7 @@ class CopyChoice:
         used = [target for target in targets if target.copy.data == copy.data and _is_used(target.copy)]
         if _is_used(copy) or not used:
             return list(targets)
-        attempted = f"restore {self._point.describe(copy)} in place of another copy"
+        attempted = say.text(t"restore {self._point.describe(copy)} in place of another copy")
         if len(used) > 1:
             raise Refused(
                 attempted, "tasks on several nodes used such data", f"Omit {_FROM}, and map the nodes instead"
@@ -168,7 +166,7 @@ class CopyChoice:
         (replaced,) = used
         if sum(target.copy.snapshot == replaced.copy.snapshot for target in targets) > 1:
             raise Refused(attempted, "that one is part of a dump of several volumes", f"Omit {_FROM}")
-        self.lines.append(f"Left out by {_FROM}: {self._point.describe(replaced.copy)}")
+        self.lines.append(say.text(t"Left out by {_FROM}: {self._point.describe(replaced.copy)}"))
         return [dataclasses.replace(target, copy=copy) if target is replaced else target for target in targets]
 
 

@@ -101,7 +101,7 @@ class PointHistory:
             problems = [f"The archive of recovery point {point_id} failed verification." for point_id in suspect]
             problems += [say.text(t"A newer archive cannot be read. {_without_remedy(error)}") for error in errors]
             return dataclasses.replace(chosen, archive=str(path), problems=[*chosen.problems, *problems])
-        remedy = f"Add -e swarm_recovery_point=ID with another one of: {points.format_points(self._listed)}"
+        remedy = t"Add {say.options({'swarm_recovery_point': 'ID'})} with another one of: {points.format_points(self._listed)}"
         lack = Refused(
             f"use recovery point {self._candidates[0].id}", "it is incomplete, and has no raft archive", remedy
         )

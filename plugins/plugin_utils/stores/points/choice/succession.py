@@ -103,7 +103,7 @@ class Succession:
         info = self.elsewhere[host]
         # Host names repeat across swarms; the names of one inventory do not.
         if any(node.id == node_id and node.host == host for node in self.nodes):
-            remedy = f"{self._way_out(host)}. Otherwise name another host in {self.variable}"
+            remedy = say.text(t"{self._way_out(host)}. Otherwise name another host in {self.variable}")
         elif other_swarm.is_alone(info):
             remedy = f"Name another host in {self.variable}"
         else:
@@ -168,7 +168,7 @@ class Succession:
 
     def left_out(self, point: Point, copies: t.Iterable[Copy]) -> list[str]:
         return [
-            f"Left out by {self.variable}: {point.describe(copy)}" for copy in copies if copy.node_id not in self.hosts
+            f"Left out by {self.variable}: " + point.describe(copy) for copy in copies if copy.node_id not in self.hosts
         ]
 
     def image_hosts(self, images: t.Iterable[SavedImage]) -> list[tuple[str, SavedImage]]:
@@ -185,7 +185,7 @@ class Succession:
         successors = [self.hosts.get(node_id) for node_id in with_data]
         silent = {host for host in successors if host and self.infos[host].is_silent}
         if silent:
-            cause = "; ".join(f"{host}: {self.infos[host].why}" for host in sorted(silent))
+            cause = say.join("; ", (say.text(t"{host}: {self.infos[host].why}") for host in sorted(silent)))
             raise Refused("restore the data", cause, f"Repair these hosts, or name others in {self.variable}")
         for node_id in with_data:
             self.refuse_host_elsewhere(node_id)

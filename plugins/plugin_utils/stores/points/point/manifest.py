@@ -13,6 +13,7 @@ import hashlib
 import re
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.data.files.routes import Waypoint
 from .....module_utils.engine.services.storage import LocalData, bound_path
 from .....module_utils.errors import BadArchive
@@ -32,6 +33,8 @@ SHARED_STORE = "volumes"
 #: Begins the lineage of an optional copy, so that retention knows it without reading a manifest.
 OPTIONAL_LINEAGE = "optional-"
 ANY_NODE = "*"
+#: The name of a playbook and its options in a stored sentence.
+_STORED_COMMAND = re.compile(re.escape(say.playbook("")) + r"(\w+)((?: -e (?:'[^']*'|\S*[^\s.,;]))*)")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -445,6 +448,15 @@ class Point:
         return not self.failures
 
     @property
+    def printed_failures(self) -> t.Iterator[str]:
+        """The stored failures, with their commands typed again, so that these get the options of this run."""
+        for failure in self.failures:
+            for found in reversed(list(_STORED_COMMAND.finditer(failure))):
+                command = say.command(t"{say.playbook(found[1])}{say.literal(found[2])}")
+                failure = failure[: found.start()] + command + failure[found.end() :]
+            yield failure
+
+    @property
     def snapshots(self) -> set[str]:
         return {*(copy.snapshot for copy in self.copies), *(image.snapshot for image in self.images)}
 
@@ -472,12 +484,16 @@ class Point:
             if copy.method != "dump" or copy.is_proven:
                 continue
             found.append(
-                f"The length of the dump of {self.describe(copy)} is unproven: release 1.0.0 could lose the end of a "
-                "dump. Check the restored data, and make a new recovery point"
+                say.text(
+                    t"The length of the dump of {self.describe(copy)} is unproven: release 1.0.0 could lose the end of a "
+                    t"dump. Check the restored data, and make a new recovery point"
+                )
             )
             writers = sorted({use.service for use in copy.uses if use.slots and not use.read_only})
             if len(writers) > 1:
-                found.append(f"{' and '.join(writers)} write to {self.describe(copy)}, but it is the dump of only one")
+                found.append(
+                    say.text(t"{' and '.join(writers)} write to {self.describe(copy)}, but it is the dump of only one")
+                )
         return found
 
     @functools.cached_property
@@ -564,13 +580,21 @@ class Point:
         ]
 
     def describe(self, copy: Copy) -> str:
-        return f"{copy.data} of {self.hostname(copy.node_id)}"
+        """Name a copy as `volume NAME of NODE`."""
+        return say.text(t"{copy.data} of {say.node(self.hostname(copy.node_id))}")
 
 
 def skipped_subject(line: str) -> str:
     """The beginning `DATA on HOSTNAME` of an entry of Point.skipped."""
     data, on, rest = line.partition(" on ")
     return data + on + rest.partition(" ")[0].rstrip(":")
+
+
+def with_typed_node(line: str) -> str:
+    """Mark the host name in an entry of Point.skipped as that of a node."""
+    data, on, hostname = skipped_subject(line).partition(" on ")
+    is_data = data.startswith(("volume ", "bind mount "))
+    return data + on + say.node(hostname) + line[len(data + on + hostname) :] if is_data else line
 
 
 def lineage_id(*origin: object) -> str:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.archive.choice import candidate_swarms
 from .....module_utils.errors import Refused
 from .....module_utils.moment import is_past
@@ -59,7 +60,9 @@ def choose(
     if not found:
         cause = "there is none with that ID" if is_id(wanted) else "none was made by then"
         raise Refused(
-            attempted, cause, f"The repository has {format_points(own)}. To choose one, add -e swarm_recovery_point=ID"
+            attempted,
+            cause,
+            t"The repository has {format_points(own)}. To choose one, add {say.options({'swarm_recovery_point': 'ID'})}",
         )
     return found[0]
 
@@ -76,7 +79,7 @@ def request_of(wanted: t.Any) -> str:
 
 def _of_one_swarm(points: t.Sequence[ListedPoint], cluster_ids: t.Sequence[str], attempted: str) -> list[ListedPoint]:
     if not points:
-        remedy = "Correct swarm_data_repository, or make the first backup: ansible-playbook quorate.swarm.backup_data"
+        remedy = "Correct swarm_data_repository, or make the first backup: " + say.playbook("backup_data")
         raise Refused(attempted, "the repository has no recovery points", remedy)
     newest = {point.cluster_id: point for point in reversed(points)}
     candidates = candidate_swarms(newest, cluster_ids)
@@ -85,7 +88,7 @@ def _of_one_swarm(points: t.Sequence[ListedPoint], cluster_ids: t.Sequence[str],
             f"it can mean {len(candidates)} swarms" if candidates else f"none is of swarm {' or '.join(cluster_ids)}"
         )
         swarms = "; ".join(f"swarm {cluster}: {point}" for cluster, point in newest.items())
-        remedy = "To choose a swarm, add -e swarm_archive_cluster_id=ID"
+        remedy = say.text(t"To choose a swarm, add {say.options({'swarm_archive_cluster_id': 'ID'})}")
         raise Refused(attempted, f"{cause}. The newest of each swarm: {swarms}", remedy)
     return [point for point in points if point.cluster_id == candidates[0]]
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.encoding import OMIT_NONE
 from .....module_utils.engine.services.storage import LocalData
 from .....module_utils.errors import BadArchive, Refused
@@ -49,7 +50,7 @@ class VerificationRecord:
     @classmethod
     def parse(cls, text: bytes, cluster_id: str) -> VerificationRecord:
         """Parse a record. Raises BadArchive if it is damaged, and Refused if a later release wrote it."""
-        attempted = f"read the verification record of swarm {cluster_id}"
+        attempted = say.text(t"read the verification record of {say.swarm(cluster_id)}")
         try:
             document = parse_json(text, {"version": int}, f"the verification record of swarm {cluster_id}", REPLY_SIZE)
             if document["version"] != VERSION:
@@ -57,9 +58,9 @@ class VerificationRecord:
                 raise Refused(attempted, cause, "Use the release of quorate.swarm that wrote it")
             return decode(cls, document, "record")
         except (ValueError, TypeError, KeyError, BadResult) as error:
-            remedy = "To replace it: ansible-playbook quorate.swarm.verify_backup -e verify_backup_data=true"
+            remedy = "To replace it: " + say.playbook("verify_backup", {"verify_backup_data": "true"})
             problem = error.cause if isinstance(error, BadJson) else error
-            raise BadArchive(attempted, f"it is damaged ({problem})", remedy) from None
+            raise BadArchive(attempted, t"it is damaged ({problem})", remedy) from None
 
     @property
     def failed_archives(self) -> set[str]:

@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.errors import Refused
 from .....module_utils.parsing.excludes import Excludes
 from ....framework.planning.plan import Play
@@ -73,7 +74,7 @@ class _BlankRestore:
             self._plan = _plan_for_blank_hosts(chosen)
         except Refused as error:
             self._plan = DataPlan()
-            self._common_gaps.append(RecoveryGap("archive", f"the restore would refuse: {error.cause}", error.remedy))
+            self._common_gaps.append(RecoveryGap("archive", "the restore would refuse: " + error.cause, error.remedy))
         copies = self._planned_copies()
         self._by_place = {(copy.node_id, copy.data): copy for copy in copies}
         self._by_path = PathIndex((copy.path, copy) for copy in copies if copy.method != "dump")
@@ -123,7 +124,7 @@ class _BlankRestore:
                 {*needs.dependencies, *engine_dependencies(self._point, name), image.dependency}
                 - {"", *self._stored_paths[name]}
             ),
-            data=sorted({self._point.describe(copy) for copy in copies if not copy.is_optional}),
+            data=sorted({str(self._point.describe(copy)) for copy in copies if not copy.is_optional}),
             data_time=min((copy.created for copy in copies), default=""),
         )
 
@@ -139,22 +140,23 @@ class _BlankRestore:
         return next(filter(None, found), None)
 
     def _missing(self, service: str, need: DataNeed) -> RecoveryGap:
-        name = f"{need.data} of {self._point.hostname(need.node_id)}" if need.node_id else str(need.data)
+        node = say.node(self._point.hostname(need.node_id))
+        name = say.text(t"{need.data} of {node}") if need.node_id else str(need.data)
         if need.reason:
-            return RecoveryGap(need.source, f"{name} is not backed up ({need.reason})", need.remedy)
+            return RecoveryGap(need.source, say.text(t"{name} is not backed up ({need.reason})"), need.remedy)
         if service in self._plan.refused_services:
-            return RecoveryGap(need.source, f"the restore would leave out {name}", " ".join(self._plan.refusals))
-        return RecoveryGap(need.source, f"no recovery point has {name}", _BACK_UP)
+            return RecoveryGap(need.source, "the restore would leave out " + name, say.join(" ", self._plan.refusals))
+        return RecoveryGap(need.source, say.text(t"no recovery point has {name}"), _BACK_UP)
 
     def _gaps_of(self, need: DataNeed, copy: Copy) -> t.Iterator[RecoveryGap]:
         name = self._point.describe(copy)
         if copy.suspect:
-            yield RecoveryGap(need.source, f"the best copy of {name} is suspect: {copy.suspect}", _BACK_UP)
+            yield RecoveryGap(need.source, say.text(t"the best copy of {name} is suspect: {copy.suspect}"), _BACK_UP)
         elif copy.point and (copy.lineage in self._passed_over or not self._has_other_schedule(copy)):
             reason = need.reason or "the newest backup could not store it"
             if copy.lineage in self._passed_over:
                 reason = f"its newer copy is not used: {self._passed_over[copy.lineage]}"
-            problem = f"{name} comes from recovery point {copy.point} ({reason})"
+            problem = say.text(t"{name} comes from recovery point {copy.point} ({reason})")
             yield RecoveryGap(need.source, problem, need.remedy or _BACK_UP, is_fatal=False)
 
     def _has_other_schedule(self, copy: Copy) -> bool:

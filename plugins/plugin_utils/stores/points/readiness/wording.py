@@ -38,7 +38,7 @@ def headline(readiness: Readiness, now: float | None) -> str:
 def forecast(readiness: Readiness, now: float) -> str:
     """Return the headline as a sentence that stands on its own."""
     line = headline(readiness, now)
-    return line if readiness.problem else f"If all hosts were lost, {line}"
+    return line if readiness.problem else "If all hosts were lost, " + line
 
 
 def _without_working_services(readiness: Readiness) -> str:
@@ -50,13 +50,15 @@ def _without_working_services(readiness: Readiness) -> str:
 
 
 def gap_text(service: ServiceReadiness, gap: RecoveryGap) -> str:
-    return f"{service.name} {service.effect_of(gap)}: {gap.problem}"
+    return say.text(t"{service.name} {service.effect_of(gap)}: {gap.problem}")
 
 
 def gap_remedy(service: ServiceReadiness, gap: RecoveryGap) -> str:
     """Return the setting that closes a gap, and the one that accepts it."""
     entry = service.entry_accepting(gap)
-    return f"{gap.remedy.rstrip('.')}. To accept this gap, add {entry} to swarm_accepted_findings in the inventory"
+    return say.text(
+        t"{gap.remedy.rstrip('.')}. To accept this gap, add {entry} to swarm_accepted_findings in the inventory"
+    )
 
 
 def service_lines(readiness: Readiness, now: float) -> t.Iterator[str]:
@@ -69,17 +71,17 @@ def service_lines(readiness: Readiness, now: float) -> t.Iterator[str]:
             parts.append(service.tested)
         parts += [f"depends on {name}" for name in service.dependencies]
         parts += [gap.problem for gap in service.gaps if gap not in service.alarms]
-        yield detail(f"service {service.name} {'; '.join(parts)}")
+        yield detail(t"service {service.name} {say.join('; ', parts)}")
 
 
 def report_readiness(play: Play, readiness: Readiness, report: Plan, *, is_required: bool) -> None:
     """End a report with the readiness. If it is required, a gap or an unknown answer is a failure."""
     line = headline(readiness, play.now)
     report.lines += [*service_lines(readiness, play.now), detail(line)]
-    report.verdict.append(f"  {forecast(readiness, play.now)}")
+    report.verdict.append(say.prefixed("  ", forecast(readiness, play.now)))
     gaps = [(service, gap) for service in readiness.services for gap in service.alarms]
-    rows = [f"{gap_text(service, gap)}. {gap_remedy(service, gap)}." for service, gap in gaps]
+    rows = [say.text(t"{gap_text(service, gap)}. {gap_remedy(service, gap)}.") for service, gap in gaps]
     if is_required:
-        report.failures += [f"swarm {readiness.cluster_id}: {line}"] if readiness.problem else rows
+        report.failures += [say.swarm_label(readiness.cluster_id) + line] if readiness.problem else rows
     else:
         report.lines += map(say.warning, rows)

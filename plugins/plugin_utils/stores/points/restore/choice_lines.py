@@ -34,10 +34,10 @@ def point_lines(
     """
     point = chosen.point
     others = [listed for listed in chosen.points if listed.id != chosen.point.id]
-    title = f"Recovery point {point.id} of swarm {point.cluster_id}"
+    title = say.text(t"Recovery point {point.id} of {say.swarm(point.cluster_id)}")
     node_names = [(node.hostname, node.host) for node in point.nodes]
     lines = [with_brief(title, *([title] if has_title else []), node_names=node_names)]
-    lines += [say.warning(t"recovery point {point.id} is INCOMPLETE. {failure}") for failure in point.failures]
+    lines += [say.warning(t"recovery point {point.id} is INCOMPLETE. {failure}") for failure in point.printed_failures]
     lines += [say.warning(text) for text in chosen.problems]
     lines += choice_lines(play, chosen, copies)
     lines += _untested_warnings(point, copies)
@@ -78,37 +78,35 @@ def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> l
             origins[copy.point].append(point.describe(copy))
     for key, own in origins.items():
         order = "older" if key < point.id else "newer"
-        lines.append(f"From the {order} recovery point {key} ({_age(play, key)}): {', '.join(own)}")
+        lines.append(say.text(t"From the {order} recovery point {key} ({_age(play, key)}): {say.join(', ', own)}"))
     passed_over = [newer for newer in chosen.passed_over if newer.instead in by_lineage]
     for newer in passed_over:
         taken = by_lineage[newer.instead]
         lines.append(
             say.warning(
-                f"{point.describe(taken)} comes from {_version(play, taken, taken.point)}. Its newer copy in "
-                f"{_version(play, newer.copy, newer.point)} is not used: {newer.reason}"
+                t"{point.describe(taken)} comes from {_version(play, taken, taken.point)}. Its newer copy in "
+                t"{_version(play, newer.copy, newer.point)} is not used: {newer.reason}"
             )
         )
     if passed_over:
         named = {newer.copy.selector: newer.point for newer in passed_over}
-        lines.append(
-            say.text(
-                t"To take the newer copies instead, {_command(play, point, named, [newer.copy for newer in passed_over])}"
-            )
-        )
-    other = ", or take the newest usable copy with -e swarm_recovery_point=latest" if chosen.is_exact else ""
+        how = _command(play, point, named, [newer.copy for newer in passed_over])
+        lines.append(say.text(t"To take the newer copies instead, {how}"))
+    latest = say.options({"swarm_recovery_point": "latest"})
+    other = ", or take the newest usable copy with " + latest if chosen.is_exact else ""
     for copy in copies:
         if not copy.suspect:
             continue
         lines.append(
             say.warning(
-                f"the copy of {point.describe(copy)} in {_version(play, copy, copy.point or point.id)} is SUSPECT: "
-                f"{copy.suspect}. Check the restored data{other}"
+                t"the copy of {point.describe(copy)} in {_version(play, copy, copy.point or point.id)} is SUSPECT: "
+                t"{copy.suspect}. Check the restored data{other}"
             )
         )
     for group in copied_together(dataclasses.replace(point, copies=list(copies))):
         if len({copy.point for copy in group}) > 1:
-            names = " and ".join(map(point.describe, group))
-            lines.append(say.warning(f"{names} are used together, but their copies are of different times"))
+            names = say.join(" and ", map(point.describe, group))
+            lines.append(say.warning(t"{names} are used together, but their copies are of different times"))
     return lines
 
 
@@ -119,8 +117,8 @@ def _untested_warnings(point: Point, copies: t.Iterable[Copy]) -> t.Iterator[str
         is_checked = baseline.checked and (copy.point or point.id) <= baseline.checked.point
         if baseline.failing_since and not (is_checked or copy.suspect):
             yield say.warning(
-                f"the copy of {point.describe(copy)} in {baseline.failing_since} failed verification, and the one in "
-                f"{copy.point or point.id} may have the same defect. Check the restored data"
+                t"the copy of {point.describe(copy)} in {baseline.failing_since} failed verification, and the one in "
+                t"{copy.point or point.id} may have the same defect. Check the restored data"
             )
 
 
@@ -184,12 +182,12 @@ def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.
                 offered.add(copy.lineage)
                 named = {copy.selector: kept.point}
                 is_plan = not play.options.get("confirmed")
-                how = (
-                    say.text(t"add {say.options({_POINTS: named})}") if is_plan else _command(play, point, named, group)
-                )
+                how = "add " + say.options({_POINTS: named}) if is_plan else _command(play, point, named, group)
                 yield say.text(t"{_describe_kept(play, point, copy, kept)}. To take it, {how}")
         if len(group) > 1 and any(copy.lineage in offered for copy in group):
-            yield f"{' and '.join(map(point.describe, group))} were copied together, so the option for one of them restores all of them"
+            yield say.text(
+                t"{say.join(' and ', map(point.describe, group))} were copied together, so the option for one of them restores all of them"
+            )
     if len(offered) > 1 and not play.options.get("confirmed"):
         yield "To take the kept copies of several volumes, join their entries with commas in one option"
     if has_hidden and not play.options.get("confirmed"):
@@ -222,7 +220,7 @@ def _earlier_kept(chosen: ChosenPoint, copy: Copy) -> list[KeptCopy]:
 
 def _describe_kept(play: Play, point: Point, copy: Copy, kept: KeptCopy) -> str:
     details = f"{size_text(kept.size)}, {_age(play, kept.point)}"
-    return f"{point.describe(copy)} has a kept copy in {kept.point} ({details}), from before {kept.reason}"
+    return say.text(t"{point.describe(copy)} has a kept copy in {kept.point} ({details}), from before {kept.reason}")
 
 
 def _may_need_precautions(baseline: CopyBaseline) -> bool:

@@ -14,5 +14,4 @@ from .....module_utils.engine.services.storage import LocalData
 def restore_data_command(data: t.Iterable[LocalData], variables: t.Mapping[str, object]) -> str:
     """Return the command that prints the plan to replace these volumes and paths."""
     names = list(dict.fromkeys(part.selector for part in data))
-    options = say.options({"restore_data": names, **variables})
-    return say.text(t"ansible-playbook quorate.swarm.restore_data {options}")
+    return say.playbook("restore_data", {"restore_data": names, **variables})

@@ -216,9 +216,9 @@ class LiveRestore:
                 if node and (self._swarm.hosts.get(node.id), self._data_on(copy, node)) not in self._restored:
                     return self._reachable(node, copy)
         if successor is None:
-            hostname = self._point.hostname(copy.node_id)
-            cause = f"{copy.data} was on {hostname}, which is not reachable, and no task needs it on another node"
-            remedy = say.text(
+            hostname = say.node(self._point.hostname(copy.node_id))
+            cause = t"{copy.data} was on {hostname}, which is not reachable, and no task needs it on another node"
+            remedy = (
                 t"If you can start {hostname}, do that. Otherwise name the host that gets the data, or none to leave it "
                 t"out: add {self._succession.option_with({copy.node_id: 'HOST'})}"
             )
@@ -227,7 +227,7 @@ class LiveRestore:
 
     def _reachable(self, node: Node, copy: Copy) -> Node:
         if node.id not in self._swarm.facts:
-            cause = f"{copy.data} is used on {node.hostname}, but {self._swarm.why_unseen(node.id)}"
+            cause = t"{copy.data} is used on {say.node(node.hostname)}, but {self._swarm.why_unseen(node.id)}"
             raise Refused(ATTEMPTED, cause, "Run the playbook on all managers and workers")
         return node
 
@@ -311,9 +311,7 @@ class LiveRestore:
             return
         remedy = "Wait for the end, and run again"
         if not any(is_job(service.spec) for service in self._running_jobs):
-            remedy += say.text(
-                t", or accept a restart with {say.options({'swarm_rerun_jobs': sorted({*names, *self._rerun})})}"
-            )
+            remedy += ", or accept a restart with " + say.options({"swarm_rerun_jobs": sorted({*names, *self._rerun})})
         raise Refused(ATTEMPTED, "; ".join(f"job {name} is running on that data" for name in names), remedy)
 
     def _can_start(self, service: Service, treatment: Treatment) -> bool:
@@ -353,7 +351,7 @@ class LiveRestore:
             nodes = sorted({*filter(self._usable, nodes), *excluded_nodes(service.spec)})
             if nodes:
                 self.lines.append(
-                    f"service {service.name} will stop on {self._names(nodes)} while its data is replaced"
+                    say.text(t"service {service.name} will stop on {self._names(nodes)} while its data is replaced")
                 )
             return ServiceStep(service.facts.id, nodes) if nodes else None
         before = dict(self._homes[service.name])
@@ -364,7 +362,7 @@ class LiveRestore:
         self._require_same_numbers(service, after)
         nodes = [self._checked_home(service, spec, slot, after[slot], before[slot]) for slot in sorted(after)]
         tasks = "its task" if len(nodes) == 1 else f"all its {len(nodes)} tasks"
-        self.lines.append(f"service {service.name} will stop {tasks}, and start again on {self._names(nodes)}")
+        self.lines.append(f"service {service.name} will stop {tasks}, and start again on " + self._names(nodes))
         former_nodes = [before[slot] for slot in sorted(after)]
         return ServiceStep(service.facts.id, nodes, constraints, former_nodes, replicas_of(spec))
 
@@ -428,11 +426,8 @@ class LiveRestore:
         if is_per_slot and sorted(homes) != list(range(1, len(homes) + 1)):
             numbers = ", ".join(map(str, sorted(homes)))
             cause = f"service {service.name} has a volume for each slot, and a restart would renumber its slots ({numbers}) from 1"
-            raise Refused(
-                ATTEMPTED,
-                cause,
-                f"Add the missing slots first, on a manager: docker service scale {service.name}={max(homes)}",
-            )
+            command = say.command(t"docker service scale {service.name}={max(homes)}")
+            raise Refused(ATTEMPTED, cause, t"Add the missing slots first, on a manager: {command}")
 
     def _checked_home(self, service: Service, spec: Json, slot: int, node_id: str, former_id: str) -> str:
         """Refuse a slot that cannot start on its node, or would start without some of its data."""
@@ -440,7 +435,7 @@ class LiveRestore:
         task = f"{service.name}.{slot}"
         node = self._usable(node_id)
         eligible = [key for key, place in self._places.items() if may_run(place, spec["TaskTemplate"])]
-        allow = "To start the task without that data, add -e swarm_allow_empty_volumes=true"
+        allow = "To start the task without that data, add " + say.options({"swarm_allow_empty_volumes": "true"})
         if node is None and service.name in self.network.users:
             free = [key for key in eligible if not self._local_data(service, spec, slot, key)]
             if free:
@@ -448,28 +443,28 @@ class LiveRestore:
         if node is None:
             if not policy.allow_empty or not eligible:
                 cause = f"task {task} would have to start too, but neither has a ready node nor gets restored data"
-                remedy = f"Bring its node back, or restore service/{service.name} as a whole. {allow}"
+                remedy = say.text(t"Bring its node back, or restore service/{service.name} as a whole. {allow}")
                 raise Refused(ATTEMPTED, cause, remedy if eligible else "Activate or label a node on which it may run")
             self.lines.append(say.warning(f"{task} will start WITHOUT its data"))
             return eligible[0]
         if node.id not in eligible:
             rules = ", ".join(constraints_of(spec)) or "none"
-            cause = (
-                f"task {task} cannot start on {node.hostname} (availability {node.availability}; constraints: {rules})"
+            cause = say.text(
+                t"task {task} cannot start on {say.node(node.hostname)} (availability {node.availability}; constraints: {rules})"
             )
             raise Refused(ATTEMPTED, cause, f"Activate or label that node, or name another one in {_MAP}")
         own = self._local_data(service, spec, slot, node.id)
         host = self._swarm.hosts.get(node.id)
         left = [str(data) for data in own if node.id != former_id and (host, data) not in self._restored]
         if left and not policy.allow_empty:
-            cause = f"task {task} would move to {node.hostname} without {', '.join(left)}"
+            cause = say.text(t"task {task} would move to {say.node(node.hostname)} without {', '.join(left)}")
             for target in self._targets_near[service.name]:
                 is_own = any(use.service == service.name and slot in use.slots for use in target.copy.uses)
                 if is_own and str(target.data) in left:
                     option = self._succession.option_with({target.copy.node_id: host or node.hostname})
                     remedy = say.text(t"That data would go to {target.host}. To keep the data together, add {option}")
                     raise Refused(ATTEMPTED, cause, remedy)
-            raise Refused(ATTEMPTED, cause, f"Restore that data too. {allow}")
+            raise Refused(ATTEMPTED, cause, t"Restore that data too. {allow}")
         self.lines += [say.warning(f"{task} will start WITHOUT {data}") for data in left]
         return node.id
 
@@ -479,4 +474,4 @@ class LiveRestore:
         return local_data(spec, self._swarm.workloads.policy, values=values, shared=facts.remotes if facts else ())
 
     def _names(self, node_ids: t.Iterable[str]) -> str:
-        return ", ".join(self._swarm.workloads.hostname(key) for key in node_ids)
+        return say.nodes(map(self._swarm.workloads.hostname, node_ids))

@@ -25,7 +25,7 @@ from ..choice.moved_data import DataMovedSinceBackup
 from ..choice.succession import Succession
 from ..choice.target import RestoreTarget
 from ..point import version1
-from ..point.manifest import Copy, Point, SavedImage
+from ..point.manifest import Copy, Point, SavedImage, with_typed_node
 from ..point.path_index import PathIndex
 from ..results import ChosenPoint
 from . import restoring
@@ -126,7 +126,7 @@ class DataPlan:
         plan.kept_offers = kept_copy_offers(play, chosen, restored)
         plan.lines = [
             *point_lines(play, chosen, restored, has_title=True),
-            *(f"Not in the recovery point: {line}" for line in point.skipped),
+            *("Not in the recovery point: " + with_typed_node(line) for line in point.skipped),
             *map(detail, _declaration_lines(point)),
             *succession.left_out(point, copies),
             *choice.lines,
@@ -175,7 +175,7 @@ class DataPlan:
             except Refused as error:
                 around = [outer for outer in paths.above(target.copy.path) if outer.host == target.host]
                 refused += [target, *around]
-                self.refusals.append(" ".join([str(error), *(f"So {outer.data} is left out too." for outer in around)]))
+                self.refusals.append(str(error) + "".join(f" So {outer.data} is left out too." for outer in around))
         self.refused_services = sorted({use.service for omitted in refused for use in omitted.copy.uses})
         return [candidate for candidate in targets if candidate not in refused]
 
@@ -208,10 +208,12 @@ class DataPlan:
             for path in outcome.value.empty_paths if outcome.value else ():
                 option = say.options({"swarm_disposable_volumes": [*play.shared.swarm_disposable_volumes, *empty]})
                 yield (
-                    f"{host}: the network storage at {path} is empty, but had files at the backup, so "
-                    f"{', '.join(self.hosts[host].required_paths[path])} would start without them. Mount it. "
-                    f"If it is rightly empty or its files are lost, add {option}. "
-                    "To get lost files back, run the restore_data command above right after the restore."
+                    say.text(
+                        t"{host}: the network storage at {path} is empty, but had files at the backup, so "
+                        t"{', '.join(self.hosts[host].required_paths[path])} would start without them. Mount it. "
+                        t"If it is rightly empty or its files are lost, add {option}. "
+                        t"To get lost files back, run the restore_data command above right after the restore."
+                    )
                 )
 
     def _add_read_paths(self, targets: t.Iterable[RestoreTarget]) -> None:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import shlex
 import typing as t
 
 from .....module_utils import say
@@ -43,13 +42,12 @@ class MovedTag:
         )
         if not (self.local_name or self.saved):
             return text + "deploy the former version"
-        command = shlex.join(["docker", "tag", self.local_name or restored_tag(self.recorded_id), self.tag])
+        command = say.command(t"docker tag {self.local_name or restored_tag(self.recorded_id)} {self.tag}")
         if self.local_name:
             text += "run"
         else:
-            text += say.text(
-                t"load the former one: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': f'image/{self.service}'})}. Then run"
-            )
+            load = say.playbook("restore_data", {"restore_data": f"image/{self.service}"})
+            text += say.text(t"load the former one: {load}. Then run")
         return say.text(t"{text} on {self.host}: {command}. A pull moves the tag again, so deploy a fixed version too")
 
 
@@ -108,8 +106,10 @@ def older_dump_warnings(point: Point, copies: t.Iterable[Copy]) -> t.Iterator[st
         image = saved_image(point, name, copy)
         if image and origin and origin.ids and image.id not in origin.ids and image.matches(origin.reference):
             yield (
-                f"the dump of {point.describe(copy)} will be restored with image {image.id[:19]}, but service {name} "
-                f"had {origin.ids[0][:19]} at its last backup. If that cannot use the data, deploy the former version"
+                say.text(
+                    t"the dump of {point.describe(copy)} will be restored with image {image.id[:19]}, but service {name} "
+                    t"had {origin.ids[0][:19]} at its last backup. If that cannot use the data, deploy the former version"
+                )
             )
 
 

@@ -81,7 +81,7 @@ class NetworkRestore:
         if not target.remote and self._swarm.remote_of(node_id, target.data):
             cause = f"the copy is of local data, but on {target.host} that name is network storage"
             option = self._succession.option_with({target.copy.node_id: NONE})
-            remedy = say.text(t"You can {_EXTRACT}. To leave out the data of that node, add {option}")
+            remedy = t"You can {_EXTRACT}. To leave out the data of that node, add {option}"
             raise Refused(f"restore {target.data}", cause, remedy)
 
     def add_if_declared(self, target: RestoreTarget) -> None:
@@ -98,7 +98,7 @@ class NetworkRestore:
         if first != target.host:
             cause = f"it is in swarm_shared_volumes, and {first} would replace it at the same time"
             option = self._succession.option_with({target.copy.node_id: NONE})
-            remedy = say.text(t"Restore it from one node at a time: add {option}")
+            remedy = t"Restore it from one node at a time: add {option}"
             raise Refused(f"restore {target.data} on {target.host}", cause, remedy)
         for node in self._swarm.nodes.values():
             self.users.update(service.name for service, dummy in self._swarm.mounts.naming(target.data, node))
@@ -120,7 +120,7 @@ class NetworkRestore:
         """
         for key, node in self._swarm.nodes.items():
             if key not in self._swarm.facts:
-                cause = f"node {node.hostname} may still write to this network storage ({self._swarm.why_unseen(key)})"
+                cause = t"node {say.node(node.hostname)} may still write to this network storage ({self._swarm.why_unseen(key)})"
                 remedy = "Run it on all nodes. Power a lost node off, and remove it with quorate.swarm.remove_node"
                 raise Refused(attempted, cause, remedy)
 
@@ -137,7 +137,7 @@ class NetworkRestore:
                 if other.data == target.data:
                     outer = other
                     option = self._succession.option_with({target.copy.node_id: NONE})
-                remedy = say.text(t"Restore one at a time. To begin with {outer.data} on {outer.host}, add {option}")
+                remedy = t"Restore one at a time. To begin with {outer.data} on {outer.host}, add {option}"
                 raise Refused(f"restore {target.data} on {target.host}", cause, remedy)
 
     def _add_users(self, target: RestoreTarget, node_id: str) -> None:

@@ -61,9 +61,9 @@ class OptionalTargets:
                 continue
             if self._ordinary.keys().isdisjoint(self._possible_hosts(copy)):
                 reason = f"no reachable host replaces its node in {self._succession.variable}"
-                self.lines.append(say.warning(f"{self._point.describe(copy)} is left out, because {reason}"))
+                self.lines.append(say.warning(t"{self._point.describe(copy)} is left out, because {reason}"))
             else:
-                self.lines.append(f"Left out, because another copy has its place: {self._point.describe(copy)}")
+                self.lines.append("Left out, because another copy has its place: " + self._point.describe(copy))
         return targets
 
     def in_running_swarm(

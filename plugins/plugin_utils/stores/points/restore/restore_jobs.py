@@ -84,14 +84,13 @@ def _of_job(service: Service, rerun: t.Container[str]) -> Treatment:
         line = f"job {name} has not succeeded yet, and will be tried again on the restored data"
         return Treatment(activity=Activity.FAILING.value, line=line)
     if is_scheduled(spec):
-        command = f"docker service update --detach --label-add {SCHEDULED}=false {name}"
-        line = f"scheduled job {name} will be left alone. If it is due during the restore, suspend it first: {command}"
+        command = say.command(t"docker service update --detach --label-add {SCHEDULED}=false {name}")
+        line = say.text(
+            t"scheduled job {name} will be left alone. If it is due during the restore, suspend it first: {command}"
+        )
         return Treatment(stops=False, line=line)
-    how = (
-        f"docker service update --detach --force {name}"
-        if is_job(spec)
-        else say.text(t"add {say.options({'swarm_rerun_jobs': name})}")
-    )
-    return Treatment(
-        stops=False, line=say.text(t"job {name} will not run again. To run it on the restored data: {how}")
-    )
+    how = "add " + say.options({"swarm_rerun_jobs": name})
+    if is_job(spec):
+        how = say.command(t"docker service update --detach --force {name}")
+    line = say.text(t"job {name} will not run again. To run it on the restored data: {how}")
+    return Treatment(stops=False, line=line)

@@ -27,7 +27,6 @@ from .host_routes import HostRoutes, RouteStep
 from .other_content import UndecidedData
 
 ORIGINS = {"pause": "copy", "dump": "dump", "live": "LIVE copy"}
-_INCONSISTENT = ", which may be inconsistent"
 #: The ordinary rows of a host that the plan of a confirmed run still prints one by one.
 _MOST_ROWS = 2
 _KEPT = {
@@ -78,6 +77,7 @@ class HostSteps:
     network_paths: list[str] = dataclasses.field(default_factory=list)  #: those whose network storage had files
     routes: list[RouteStep] = dataclasses.field(default_factory=list)
     partial: list[str] = dataclasses.field(default_factory=list)  #: the names of the data whose copy excludes paths
+    inconsistent: list[str] = dataclasses.field(default_factory=list)  #: of the data that was copied while in use
     aliased: list[str] = dataclasses.field(default_factory=list)  #: of the data that may be mounted by another path
     older: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  #: older_data(), by the data's name
 
@@ -112,12 +112,13 @@ def host_steps(
         copy = target.copy
         first = taken.setdefault((target.host, target.data), target.copy)
         if first is not copy:
-            cause = f"{point.describe(first)} and {point.describe(copy)} would both be restored on {target.host}"
+            cause = t"{point.describe(first)} and {point.describe(copy)} would both be restored on {target.host}"
             raise Refused(attempted, cause, "Map these nodes to different hosts, or one of them to none")
         by_snapshot[target.host, copy.snapshot].append(target)
         details = f"{size_text(copy.size)}, {'copy' if copy.is_optional else ORIGINS[copy.method]} of {copy.created}"
         if copy.method == "live" and not copy.is_optional:
-            details += _INCONSISTENT
+            details += ", which may be inconsistent"
+            steps[target.host].inconsistent.append(str(target.data))
         if path := bound_path(copy.options):
             details += f", bound to {path}"
         named_path = bound_path(copy.options) if copy.kind == "volume" else copy.source
@@ -126,7 +127,8 @@ def host_steps(
         if copy.excludes:
             details += excluding(copy.excludes)
             steps[target.host].partial.append(str(target.data))
-        steps[target.host].origins[str(target.data)] = f"from {point.hostname(copy.node_id)} ({details})"
+        node = say.node(point.hostname(copy.node_id))
+        steps[target.host].origins[str(target.data)] = say.text(t"from {node} ({details})")
         steps[target.host].older[str(target.data)] = older_data(point, copy)
         steps[target.host].points[str(target.data)] = copy.point or point.id
         steps[target.host].users[str(target.data)] = sorted({use.service for use in copy.uses})
@@ -203,7 +205,7 @@ def snapshot_step(
         return dataclasses.replace(step, optional=targets[0].is_optional)
     command = restore_command(play, point, name, (environments or {}).get(name))
     if command.refusal:
-        raise Refused(f"restore the dump of {point.describe(first)}", command.refusal)
+        raise Refused(t"restore the dump of {point.describe(first)}", command.refusal)
     image = image_of(point, name, first)
     return dataclasses.replace(
         step, restore=command.script, image=image, user=command.user, environment=command.environment
@@ -295,7 +297,7 @@ def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done
             add_result(described, host, own, outcome.value, is_done=is_done, is_brief=is_carried_out(play))
         elif own.has_only_optional_work:
             missing = [*own.optional_paths, *(["its saved images"] if own.images else [])]
-            described.lines.append(say.warning(f"{host} cannot get {', '.join(missing)}: {outcome.cause}"))
+            described.lines.append(say.warning(t"{host} cannot get {', '.join(missing)}: {outcome.cause}"))
         elif (own.required_paths or own.routes) and not (own.snapshots or own.images):
             described.lines.append(
                 say.warning(t"{host}: the sources of its bind mounts were not checked: {outcome.cause}")
@@ -316,8 +318,8 @@ def add_result(
 ) -> None:
     """Add what a host has reported. With `is_brief`, its ordinary rows of a long plan are counted in one."""
     reports.lines += _table_lines(host, steps, result, is_done=is_done, is_brief=is_brief)
-    reports.problems += [f"{host}: {problem}" for problem in result.failed_images.values()]
-    reports.lines += [say.warning(f"{host}: {problem}") for problem in result.skipped_images.values()]
+    reports.problems += [say.text(t"{host}: {problem}") for problem in result.failed_images.values()]
+    reports.lines += [say.warning(t"{host}: {problem}") for problem in result.skipped_images.values()]
     for data in result.data:
         if data.action == "postponed":
             continue
@@ -327,7 +329,7 @@ def add_result(
             continue
         users = steps.users.get(name, [])
         subject = f"{name} of {', '.join(users)}" if users else name
-        problem = f"{host}: {subject} {'was not' if is_done else 'cannot be'} restored. {data.problem}"
+        problem = say.text(t"{host}: {subject} {'was not' if is_done else 'cannot be'} restored. {data.problem}")
         if data.other_content:
             undecided = UndecidedData(
                 host, LocalData(data.kind, data.source), data.other_content, users, steps.points[name]
@@ -363,24 +365,20 @@ def _table_lines(host: str, steps: HostSteps, result: DataRestoreResult, *, is_d
     ordinary = []
     notable = []
 
-    def line_of(name: str, text: str) -> str:
-        row = {
-            "NODE": host,
-            "DATA": name,
-            "RESULT" if is_done else "PLAN": text.replace(f"{name} ", "", 1).removesuffix(f" {name}"),
-        }
-        return with_brief(f"{host}: {text}", row)
+    def line_of(verb: str, name: str, rest: str = "") -> str:
+        row = {"NODE": host, "DATA": name, "RESULT" if is_done else "PLAN": say.join(" ", filter(None, (verb, rest)))}
+        return with_brief(say.join(" ", filter(None, (f"{host}:", verb, name, rest))), row)
 
     images = dict.fromkeys(loaded for loaded in result.images if loaded not in result.failed_images)
     for image in images:
-        ordinary.append(line_of(f"image {image}", f"{'loaded' if is_done else 'will load'} image {image}"))
+        ordinary.append(line_of("loaded" if is_done else "will load", f"image {image}"))
     counts = collections.Counter({"image": len(images)})
     for data in result.data:
         if data.action in ("postponed", "failed"):
             continue
         name = str(LocalData(data.kind, data.source))
-        line = line_of(name, _data_line(data, steps, is_done))
-        is_plain = data.action == "restored" and _INCONSISTENT not in line
+        line = line_of(*_data_sentence(data, steps, is_done))
+        is_plain = data.action == "restored" and (data.was_in_place or name not in steps.inconsistent)
         if data.set_aside or not (is_done or is_plain):
             notable.append(line)
         else:
@@ -388,7 +386,7 @@ def _table_lines(host: str, steps: HostSteps, result: DataRestoreResult, *, is_d
             counts[data.kind] += 1
     for path, target in result.created_paths.items():
         name = f"link {path} -> {target}" if target else f"empty directory {path}"
-        line = line_of(name, f"{'created' if is_done else 'will create'} {name}")
+        line = line_of("created" if is_done else "will create", name)
         notable.append(detail(line) if is_done else line)
     if is_done:
         ordinary = condensed(ordinary)
@@ -417,13 +415,14 @@ def has_work(play: Play, name: str) -> bool:
     return False
 
 
-def _data_line(data: RestoredData, steps: HostSteps, is_done: bool) -> str:
+def _data_sentence(data: RestoredData, steps: HostSteps, is_done: bool) -> tuple[str, str, str]:
+    """Say what happens to a volume or path, as the words before its name, the name, and the words after it."""
     name = str(LocalData(data.kind, data.source))
     if data.was_in_place:
-        return f"{name} was put in place by an earlier run, and will NOT be restored again"
+        return "", name, "was put in place by an earlier run, and will NOT be restored again"
     if data.action == "kept":
-        return f"{name} {_KEPT[data.kept_because].format('was' if is_done else 'will be')}"
-    line = f"{'restored' if is_done else 'will restore'} {name} {steps.origins.get(name, '')}"
+        return "", name, _KEPT[data.kept_because].format("was" if is_done else "will be")
+    line = steps.origins.get(name, "")
     if data.action == "overwritten":
         line += ", IN PLACE" + (". The excluded paths stay as they are" if name in steps.partial else "")
         line += f". What was written meanwhile is in {data.set_aside}" if data.set_aside else ""
@@ -431,4 +430,4 @@ def _data_line(data: RestoredData, steps: HostSteps, is_done: bool) -> str:
         line += f"; its previous data is in {data.set_aside}" if is_done else ", and set its current data aside"
         if name in steps.partial:
             line += f". The excluded paths {'are' if is_done else 'will be'} ONLY in the data that is set aside"
-    return line
+    return "restored" if is_done else "will restore", name, line

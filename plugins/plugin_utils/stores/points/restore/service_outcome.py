@@ -54,6 +54,6 @@ def kept_copy_advice(failing: t.Iterable[str], offers: t.Mapping[str, t.Sequence
         for offer in offers.get(name, ()):
             services.setdefault(offer, []).append(name)
     return [
-        to_do(f"if {', '.join(names)} fails because the backup has damaged data, try older data: {offer}")
+        to_do(t"if {', '.join(names)} fails because the backup has damaged data, try older data: {offer}")
         for offer, names in services.items()
     ]

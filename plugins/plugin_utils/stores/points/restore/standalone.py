@@ -21,7 +21,7 @@ def describe_container(point: Point, node_id: str, container: StandaloneContaine
     for mount in container.mounts:
         is_lacking = not is_named(mount.source, stored) and not is_system_path(mount.source)
         parts.append(f"mount {mount}{' (NOT backed up)' if is_lacking else ''}")
-    return f"standalone container {container.name} of {point.hostname(node_id)}: {', '.join(parts)}"
+    return say.text(t"standalone container {container.name} of {say.node(point.hostname(node_id))}: {', '.join(parts)}")
 
 
 def recreation_lines(point: Point, succession: Succession) -> t.Iterator[str]:
@@ -32,4 +32,4 @@ def recreation_lines(point: Point, succession: Succession) -> t.Iterator[str]:
         has_survived = info is not None and info.node_id == node_id
         for container in containers:
             if not has_survived and container.name not in running:
-                yield say.warning(f"recreate by hand the {describe_container(point, node_id, container)}")
+                yield say.warning(t"recreate by hand the {describe_container(point, node_id, container)}")

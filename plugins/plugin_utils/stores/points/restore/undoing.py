@@ -16,10 +16,11 @@ from .....module_utils.results.data_restore import RestoredData, StagedData
 from ..choice.kept_choice import recorded_choice
 from ..point.manifest import created_of
 
-CANCEL = "ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
+CANCEL = say.playbook("restore_data", {"restore_data_cancel": "true"})
 GIVE_UP = (
     "If the restore can be neither finished nor undone, start the services on the partly overwritten data, in which "
-    f"files may be missing or incomplete: {CANCEL} -e restore_data_give_up=true"
+    "files may be missing or incomplete: "
+    + say.playbook("restore_data", {"restore_data_cancel": "true", "restore_data_give_up": "true"})
 )
 
 
@@ -46,14 +47,11 @@ def undo_lines(
         by_nodes.setdefault(tuple((untouched or {}).get(name, ())), []).append(name)
     lines = []
     for nodes, names in by_nodes.items():
-        options = _options(in_place_request(names, min(item.undo for item in stored)))
+        variables = _variables(in_place_request(names, min(item.undo for item in stored)))
         if nodes:
-            options += " " + say.options({"restore_data_nodes": dict.fromkeys(nodes, "none")})
-        lines.append(
-            say.text(
-                t"The previous data is in the repository. To get it back: ansible-playbook quorate.swarm.restore_data {options}"
-            )
-        )
+            variables["restore_data_nodes"] = dict.fromkeys(nodes, "none")
+        command = say.playbook("restore_data", variables)
+        lines.append(say.text(t"The previous data is in the repository. To get it back: {command}"))
     return lines
 
 
@@ -70,20 +68,16 @@ def _recorded_request(spec: Json) -> Json:
 def options_to_finish(spec: Json) -> str:
     """The options of the restore in place or the undo that has stopped a service; empty if none has."""
     request = _recorded_request(spec)
-    return _options(request) if request else ""
+    return say.options(_variables(request)) if request else ""
 
 
 def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
     """Warnings for a run that takes over these services from another undo."""
     others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
-    return [
-        say.warning(
-            f"this run gives up an unfinished undo. For the data of that undo: ansible-playbook quorate.swarm.restore_data {options}"
-        )
-        for options in sorted(others)
-    ]
+    commands = (say.command(t"{say.playbook('restore_data')} {options}") for options in sorted(others))
+    return [say.warning(t"this run gives up an unfinished undo. For the data of that undo: {run}") for run in commands]
 
 
-def _options(request: Json) -> str:
+def _variables(request: Json) -> dict[str, object]:
     mode = {"restore_data_undo": request["undo"]} if request.get("undo") else {"restore_data_in_place": "true"}
-    return say.options({"restore_data": request["data"], **mode})
+    return {"restore_data": request["data"], **mode}

@@ -178,8 +178,8 @@ class UnfinishedRestores:
                 for dummy, key in recorded_homes(service):
                     if key not in self._staged:
                         name = self._swarm.workloads.hostname(key)
-                        cause = f"the data of service {service.name} on {name} cannot be inspected"
-                        remedy = say.text(
+                        cause = t"the data of service {service.name} on {say.node(name)} cannot be inspected"
+                        remedy = (
                             t"Bring that host back. If it is lost, repeat the restore instead of cancelling it, and name "
                             t"the host that gets the data: add {say.options({'restore_data_nodes': f'{name}=HOST'})}"
                         )
@@ -200,17 +200,17 @@ class UnfinishedRestores:
         if not restore.is_in_place:
             lacking += [text for slot, key in homes for text in self._lacking(service, slot, self._swarm.nodes[key])]
         if lacking and not self._swarm.workloads.policy.allow_empty:
-            cause = f"service {service.name} would start without {', '.join(lacking)}"
-            remedy = "Finish the restore. To start the service without that data, add -e swarm_allow_empty_volumes=true"
+            cause = t"service {service.name} would start without {say.join(', ', lacking)}"
+            remedy = t"Finish the restore. To start the service without that data, add {say.options({'swarm_allow_empty_volumes': 'true'})}"
             raise Refused(ATTEMPTED, cause, remedy)
         nodes = [key for dummy, key in homes]
-        where = ", ".join(map(self._swarm.workloads.hostname, nodes)) or "its nodes"
+        where = say.nodes(map(self._swarm.workloads.hostname, nodes)) or "its nodes"
         data = "the restored data, which is all in place" if restore.is_in_place else "the data from before the restore"
-        line = f"service {service.name} will start on {where} with {data}"
+        line = say.text(t"service {service.name} will start on {where} with {data}")
         if restore.is_mixed and restore.has_overwritten:
-            line = say.warning(f"service {service.name} will start on {where} with partly overwritten data")
+            line = say.warning(t"service {service.name} will start on {where} with partly overwritten data")
         if lacking:
-            line = say.warning(f"service {service.name} will start on {where} WITHOUT {', '.join(lacking)}")
+            line = say.warning(t"service {service.name} will start on {where} WITHOUT {say.join(', ', lacking)}")
         step = ServiceStep(
             service.facts.id,
             nodes,
@@ -228,4 +228,4 @@ class UnfinishedRestores:
         new = {LocalData(staged.kind, staged.source) for staged in begun if not (staged.set_aside or staged.undo)}
         for data in local_data(service.spec, self._swarm.workloads.policy, values=service.values(node, slot)):
             if data in new or (data.kind == "volume" and data.source not in volumes):
-                yield f"{data} on {node.hostname}"
+                yield say.text(t"{data} on {say.node(node.hostname)}")

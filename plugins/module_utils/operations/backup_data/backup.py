@@ -97,7 +97,7 @@ class DataBackup:
         self._failures: list[str] = []
 
     def run(self) -> DataBackupResult:
-        """Raises CopyFailed, which names everything that was not stored."""
+        """Store all data and images. Raises CopyFailed, which names everything that was not stored."""
         with ended_with_controller(), hold_data_lock(self._params["run"], check=self._host.check):
             self._host.engine.version()  # fails with the reason if the engine is down
             if self._params["only_measure"]:
@@ -240,7 +240,7 @@ class DataBackup:
         self._store_groups(others)
 
     def _share_of(self, dump: _UploadGroup, later: t.Sequence[_UploadGroup]) -> float:
-        """The time limit of a dump. It is only part of the remaining time, in case the dump hangs."""
+        """Return the share of the remaining time that a dump may take. The rest is kept in case the dump hangs."""
         if later:
             return min(0.9, max(0.5, dump.size / max(1, dump.size + sum(group.size for group in later))))
         return 0.9 if self._params["images"] else 1
@@ -266,7 +266,7 @@ class DataBackup:
 
     @functools.cached_property
     def _hidden_writers(self) -> dict[Path, str]:
-        """By real path, a container that writes to the directory beneath it."""
+        """By real path, a container that writes to a directory over which a disk was mounted later."""
         covered = covered_mounts(self._host.engine, self._host.engine.containers())
         return {real_path(mount["Source"]): name_of(container) for container, mount in covered if mount.get("RW")}
 
@@ -404,7 +404,7 @@ class DataBackup:
         self._record_image(image_id, snapshot)
 
     def _store_extra_image(self, image_id: str, size: int) -> None:
-        """Store an image that nobody has asked for. It may neither fail the run nor use up its time or the disk."""
+        """Store an optional image. It may neither fail the run nor use up its time or the disk."""
         try:
             with _name_data_in_errors([f"image {image_id[:19]}"]):
                 # The classic store builds the whole archive in the data root.

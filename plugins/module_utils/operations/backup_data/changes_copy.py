@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copy during a pause only what a live pass has missed, and make one snapshot of both (docs/development/mechanisms.md)."""
+"""Copy during a pause only what has changed since the live pass, and make one snapshot of both (docs/development/mechanisms.md)."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class ChangesCopy:
         ) / 4  # a pause makes one of these three system calls, and no record
 
     def _read_stored(self) -> set[int]:
-        """Returns the keys that several files share, if this restic reports no inodes."""
+        """Read the entries of the live snapshot. Returns the keys that several files share, if this restic reports no inodes."""
         seen: set[int] = set()
         twins = set()
 
@@ -159,7 +159,7 @@ class ChangesCopy:
         return further_names, allocated
 
     def changed_entry(self, since: int, deadline: float) -> bytes | None:
-        """Looks only at the changed entries. The others are stored as they were when the pause began."""
+        """Find a copied entry that changed during the pause. The others are stored as they were when the pause began."""
         for path in until(deadline, [*self._copies, *(directory.path for directory in self._directories)]):
             try:
                 if self._has_changed(path, since):
@@ -234,7 +234,7 @@ class ChangesCopy:
         require_reserve(self._workspace, attempted=f"make a local copy of {self.location}")
 
     def _distinguish_copies(self) -> None:
-        """restic would skip a copy whose size and mtime the live snapshot has. Such a copy becomes a nanosecond newer."""
+        """Make a copied file a nanosecond newer if the live snapshot has its size and mtime. Otherwise restic would skip it."""
         stored = Cursor(self._stored)
         shifted = set()
         for path in sorted(self._copies, key=lambda copied: copied.split(b"/")):

@@ -36,7 +36,7 @@ _Value = t.TypeVar("_Value")
 
 
 def copied_bytes(status: os.stat_result) -> int:
-    """The disk space that a copy of an entry needs, without sparse holes and the space that XFS preallocates."""
+    """Return the disk space that a copy of an entry needs, without sparse holes and the space that XFS preallocates."""
     return min(status.st_blocks * 512, status.st_size + 4096)
 
 
@@ -86,7 +86,7 @@ class Cost:
         return max(self._largest)[1].decode(errors="replace") if self._largest else ""
 
     def seconds(self, *, is_clone: bool) -> float:
-        """An optimistic estimate of the pause. It reads a sample of the files."""
+        """Estimate the pause optimistically, in seconds. It reads a sample of the files."""
         content = 0 if is_clone or self.allocated <= _SAMPLE_BYTES else self.allocated / self._reading_speed()
         return self.search + self.entries * _PER_ENTRY + content
 
@@ -112,7 +112,7 @@ class LocalCopy(t.Protocol):
     path: Path
 
     def cost(self) -> Cost:
-        """What make() would have to copy."""
+        """Return what make() would have to copy."""
 
     def make(self, *, attempted: str, timeout: float) -> None:
         """Create the copy. Raises CopyFailed, with `expired` in its details if the time is up.
@@ -121,7 +121,7 @@ class LocalCopy(t.Protocol):
         """
 
     def changed_entry(self, since: int, deadline: float) -> bytes | None:
-        """The relative path of an entry that changed during the pause; None if none is found by the monotonic deadline.
+        """Return the relative path of an entry that changed during the pause; None if none is found by the monotonic deadline.
 
         Call it after make(), and before the pause ends. The pause began at `since`, in nanoseconds since 1970.
         """
@@ -154,7 +154,7 @@ class FullCopy:
         partial_trees.copy(self.location.path, self.path, self._excludes, attempted=attempted, timeout=seconds)
 
     def changed_entry(self, since: int, deadline: float) -> bytes | None:
-        """Compares stamps, and not times: network storage has another clock."""
+        """Find an entry that changed during the pause. It compares stamps, not times, because network storage has another clock."""
         for before, after in until(deadline, itertools.zip_longest(self._before, self._stamps())):
             if before != after:
                 paths: list[bytes] = [row[0] for row in (before, after) if row]
@@ -162,7 +162,7 @@ class FullCopy:
         return None
 
     def _stamps(self) -> t.Iterator[Row]:
-        """A directory has no stamp, which would change with its excluded entries. Nor has a pipe, which stores nothing."""
+        """Yield each entry with its stamp. A directory gets none, since it changes with its excluded entries, nor does a pipe."""
         for path, status in walk(self.location.path, self._excludes, is_live=True):
             yield path, stamp(status) if stat.S_ISREG(status.st_mode) or stat.S_ISLNK(status.st_mode) else None
 

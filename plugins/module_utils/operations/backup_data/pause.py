@@ -85,7 +85,7 @@ class Pause:
         return self._attempt(targets, timeout)
 
     def running_writers(self, locations: t.Sequence[Location]) -> list[Json]:
-        """The containers that a copy of these locations would pause."""
+        """Return the containers that a copy of these locations would pause."""
         return [
             container
             for container in containers_using(self._engine, locations, writers=True)
@@ -182,7 +182,7 @@ class Pause:
         self._paused_state(container["Id"])
 
     def _paused_state(self, container_id: str) -> Json:
-        """The state of a container that may be paused. An engine that answers this request can also unpause it.
+        """Return the state of a container that may be paused. An engine that answers this request can also unpause it.
 
         If it does not answer, the container is thawed until its pending exec processes have started.
         """
@@ -209,7 +209,7 @@ class Pause:
             raise DaemonFailed("unpause all containers", say.join(" ", failures), remedy)
 
     def _states(self, locations: t.Sequence[Location]) -> dict[str, tuple[str, str]]:
-        """The status and the start time of each writer that has ever run, by ID."""
+        """Return the status and the start time of each writer that has ever run, by ID."""
         writers = containers_using(self._engine, locations, writers=True)
         states = {container["Id"]: self._state(container["Id"]) for container in writers}
         started = {
@@ -218,7 +218,7 @@ class Pause:
         return {container_id: (state["Status"], state["StartedAt"]) for container_id, state in started.items()}
 
     def _state(self, container_id: str, timeout: float | None = None) -> Json:
-        """The state of a container; empty if it has been removed."""
+        """Return the state of a container; empty if it has been removed."""
         path = f"/containers/{container_id}/json"
         try:
             return dict(self._engine.call("GET", path, attempted="inspect a container", timeout=timeout)["State"])

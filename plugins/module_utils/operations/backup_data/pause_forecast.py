@@ -83,7 +83,7 @@ class Forecast:
                 raise self._refusal(attempted, cause, "Remove files from that file system")
 
     def require_time(self, limit: int) -> None:
-        """Raises Refused if even the optimistic estimate exceeds the limit."""
+        """Raise Refused if even the optimistic estimate exceeds the pause limit."""
         seconds = self._seconds()
         if seconds > limit:
             raise self._too_slow(f"at least {duration_text(seconds)}", limit)

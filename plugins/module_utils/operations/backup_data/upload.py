@@ -85,7 +85,7 @@ class Uploads:
         return self._deadline - time.monotonic()
 
     def seconds(self, what: object, share: float = 1) -> float:
-        """The time that the next program may take. Raises TimedOut if none is left."""
+        """Return the time that the next program may take. Raises TimedOut if none is left."""
         if self.seconds_left <= 0:
             raise self.out_of_time(what)
         return min(total_seconds(self._params), self.seconds_left * share)
@@ -96,7 +96,7 @@ class Uploads:
         return TimedOut(f"back up {what}", cause, say.text(remedy, say.option("time_limit")))
 
     def repository(self, what: object, size: int = 0, new_size: int = 0, seconds: float = 0) -> DataRepository:
-        """The repository for the next transfer, given the total and the new bytes."""
+        """Return the repository for the next transfer, given the total and the new bytes."""
         repository = self._repository.for_transfer(what, size, seconds or self.seconds(what))
         of_point = [tag for tag in self._params["tags"] if tag.startswith(("swarm=", "point="))]
         if not of_point:  # no retention looks after such snapshots

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turn snapshots into images of this engine, and into files in a workspace. Restores and verifications share it."""
+"""Download snapshots as images into this engine, and as files into a workspace. Restores and verifications share it."""
 
 from __future__ import annotations
 
@@ -111,7 +111,7 @@ class Downloader:
         self._loaded: dict[str, str] = {}  # the IDs here, by recorded ID
 
     def needed_bytes(self, snapshot: SnapshotStep, data: VolumeStep) -> int:
-        """The disk space that one volume of a snapshot will take."""
+        """Return the disk space that one volume of a snapshot will take."""
         if snapshot.restore or self.repository.restores_holes:
             return data.allocated
         return max(data.allocated, data.size)
@@ -140,7 +140,7 @@ class Downloader:
         return str(self._engine.version().get("Arch") or "")
 
     def _native_variant(self, image: ImageStep) -> ImageStep | ImageVariant | None:
-        """The image or its variant, whichever is known to be saved for this engine's architecture."""
+        """Return the image or its variant, whichever is known to be saved for this engine's architecture."""
         variants: list[ImageStep | ImageVariant] = [image, *image.variants]
         known = (variant for variant in variants if variant.architecture)
         return next((variant for variant in known if variant.architecture == self._architecture), None)
@@ -150,7 +150,7 @@ class Downloader:
         return bool(image.architecture) and not self._native_variant(image)
 
     def pullable_name(self, image: ImageStep) -> str:
-        """The `NAME@DIGEST` under which a registry has a foreign image for this architecture. Raises Refused."""
+        """Return the `NAME@DIGEST` under which a registry has a foreign image for this architecture. Raises Refused."""
         # In the containerd store, the ID of a pulled image is its digest.
         names = image.digests or [f"{ImageReference.parse(tag).name}@{image.id}" for tag in image.tags]
         problem = "no registry is known to have it"
@@ -167,7 +167,7 @@ class Downloader:
         )
 
     def architecture_obstacle(self, image: ImageStep) -> Refused | None:
-        """Why this host cannot get a saved image for its architecture; None if it can. Changes nothing."""
+        """Return why this host cannot get a saved image for its architecture; None if it can. Changes nothing."""
         try:
             if self.is_foreign(image) and not self.present_id(image):
                 self.pullable_name(image)
@@ -176,18 +176,18 @@ class Downloader:
         return None
 
     def _kept_digests(self, image: ImageStep) -> list[str]:
-        """The names `NAME@DIGEST` that can resolve to an image after a load. That takes the containerd store on both hosts."""
+        """Return the names `NAME@DIGEST` that can resolve to an image after a load. That takes the containerd store on both hosts."""
         return [name for name in image.digests if name.endswith(image.id) and self._has_containerd_store]
 
     def present_id(self, image: ImageStep) -> str:
-        """The ID that a saved image has here; empty if it is not known to be here."""
+        """Return the ID that a saved image has here; empty if it is not known to be here."""
         names = [self._loaded.get(image.id) or image.id, restored_tag(image.id)]
         if self.is_foreign(image):
             names += image.digests
         return next(filter(None, map(self.docker.image_id, names)), "")
 
     def image_problem(self, name: str) -> str:
-        """Why this host neither has an image nor could pull it, as a clause; empty if it can. Changes nothing."""
+        """Say why this host neither has an image nor could pull it, as a clause; empty if it can. Changes nothing."""
         if name in self.saved and (obstacle := self.architecture_obstacle(self.saved[name])):
             return obstacle.cause
         name = self.local_name(name)
@@ -249,7 +249,7 @@ class Downloader:
         return self._loaded[image.id]
 
     def renamed_problem(self, image: ImageStep) -> str:
-        """Why services cannot start with a loaded image that they name by its ID; empty if they can."""
+        """Say why services cannot start with a loaded image that they name by its ID; empty if they can."""
         if image.tags or self.docker.image_id(image.id) or not self.docker.image_id(restored_tag(image.id)):
             return ""
         return (
@@ -259,7 +259,7 @@ class Downloader:
         )
 
     def local_name(self, name: str) -> str:
-        """The name of an image on this host. The caller may refer to a saved image by its recorded ID.
+        """Return the name of an image on this host. The caller may refer to a saved image by its recorded ID.
 
         A saved image that is not loaded has the name under which it could be pulled.
         """
@@ -269,7 +269,7 @@ class Downloader:
         return self.present_id(image) or [*image.digests, *image.tags, name][0]
 
     def repository_for(self, snapshot: SnapshotStep) -> DataRepository:
-        """The repository, set up to show progress under the names of a snapshot's data."""
+        """Return the repository, set up to show progress under the names of a snapshot's data."""
         self.repository.require_program()
         return self.repository.for_transfer(data_names(snapshot), max(data.size for data in snapshot.data))
 
@@ -297,7 +297,7 @@ class Downloader:
         root.rename(workspaces[0] / CONTENT)
 
     def _from_dump(self, snapshot: SnapshotStep, directories: t.Sequence[Path]) -> None:
-        """Let the restore command build the files, so that the service never runs on empty volumes."""
+        """Run the restore command of a dump in a one-off container, so that the service never runs on empty volumes."""
         for data, directory in zip(snapshot.data, directories):
             user, group = map(int, data.owner.split(":"))
             directory.mkdir(exist_ok=True)  # two destinations may be one directory
@@ -336,7 +336,7 @@ def image_name(image: ImageStep) -> str:
 
 
 def images_by_name(images: t.Sequence[ImageStep]) -> dict[str, ImageStep]:
-    """Name images for a report. The versions of one tag are told apart by their IDs."""
+    """Return the images by their names in a report. The versions of one tag are told apart by their IDs."""
     named: dict[str, ImageStep] = {}
     for image in images:
         name = image_name(image)
@@ -345,5 +345,5 @@ def images_by_name(images: t.Sequence[ImageStep]) -> dict[str, ImageStep]:
 
 
 def bytes_to_load(image: ImageStep) -> int:
-    """The disk space for loading an image: its archive, which may be compressed, and its unpacked layers."""
+    """Return the disk space for loading an image: its archive, which may be compressed, and its unpacked layers."""
     return max(2 * image.size, image.allocated)

@@ -50,7 +50,7 @@ def adopt(host: Host) -> AdoptResult:
 
 
 def _pairs(host: Host, volumes: Volumes, node_id: str) -> t.Iterator[tuple[Location, Location]]:
-    """Each volume that is renamed, with its new location. If two would get the same name, the first with content wins."""
+    """Yield each volume that is renamed, with its new location. If two would get the same name, the first with content wins."""
     taken = set()
     names = [volume["Name"] for volume in volumes_of(host.engine) if not obstacle_of(volume, ())]
     for name in names:

@@ -121,7 +121,7 @@ CANCEL_STEPS: dict[str, t.Callable[[Host], DataRestoreResult]] = {
 
 
 def _search(host: Host, volumes: Volumes) -> list[Leftover]:
-    """The workspaces of all volumes, of the given and the backed-up paths, and of the mounts inside these."""
+    """Return the workspaces of all volumes, of the given and the backed-up paths, and of the mounts inside these."""
     locations = {volume.data: volume for volume in volumes.locate_all()}
     recorded = []
     for record in read_lineages(volumes.root):

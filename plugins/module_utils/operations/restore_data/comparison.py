@@ -58,7 +58,7 @@ def summarize(path: Path) -> ContentSummary:
 
 
 class SnapshotComparison:
-    """What a location has of a snapshot of files. Its further files, owners and modes do not matter. Raises CopyFailed.
+    """Finds the files of a snapshot that a location lacks or has changed. Further files, owners and modes do not matter. Raises CopyFailed.
 
     Attributes:
         missing: The paths of the snapshot that could be added to the location.
@@ -88,7 +88,7 @@ class SnapshotComparison:
         return not (self.missing or self._different or self.find_different())
 
     def find_different(self) -> list[Path]:
-        """The paths that exist with other content. This may read the whole snapshot."""
+        """Return the paths that exist with other content. This may read the whole snapshot."""
         if self._unsure:
             self._compare_contents()
             self._different += map(Path, self._unsure)
@@ -114,7 +114,7 @@ class SnapshotComparison:
             self._unsure.add(str(path))
 
     def _compare_contents(self) -> None:
-        """Take the entries that prove equal out of the unsure ones. restic delivers a directory as a tar archive."""
+        """Compare the content of the entries whose time differs, and forget the equal ones. restic delivers a directory as a tar archive."""
         try:
             with self._open_content() as content:
                 if self._root.is_dir():

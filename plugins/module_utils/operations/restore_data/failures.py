@@ -10,7 +10,7 @@ from ...restic.proof import NO_SPACE, shows_damage
 
 
 def is_interruption(error: BaseException) -> bool:
-    """Whether a download is worth continuing. It is, unless the copy is proven bad or the download has filled the disk."""
+    """Whether a failed download is worth continuing: the copy is not proven bad, and the download has not filled the disk."""
     if not isinstance(error, SwarmError):
         return True
     return error.attempted.startswith("run restic") and not shows_damage(error) and not NO_SPACE.search(error.cause)

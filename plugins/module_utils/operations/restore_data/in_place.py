@@ -44,7 +44,7 @@ _REREAD_DAYS = 30
 
 
 def obstacle_of(download: Download) -> str:
-    """Why a copy cannot be restored in place, as a clause; empty if it can."""
+    """Say why a copy cannot be restored in place, as a clause; empty if it can."""
     staging = download.stagings[0]
     if download.snapshot.restore:
         return "it is a dump"
@@ -110,7 +110,7 @@ def undo_snapshots(host: Host, repository: DataRepository, steps: t.Iterable[Sna
 
 
 def _tag_values(snapshot: Json) -> dict[str, str]:
-    """The values of a snapshot's NAME=VALUE tags, by name."""
+    """Return the values of a snapshot's NAME=VALUE tags, by name."""
     values = {}
     for tag in snapshot["tags"]:
         name, dummy, value = tag.partition("=")
@@ -126,7 +126,7 @@ def _require_whole(listing: Listing, attempted: str) -> None:
 
 
 def _stored_excludes(snapshot: Json) -> list[str]:
-    """The patterns with which a tree was stored, from its root. Raises Refused if the snapshot does not show them.
+    """Return the patterns with which a tree was stored, from its root. Raises Refused if the snapshot does not show them.
 
     restic records each --exclude in the snapshot. DataRepository.store_changes() begins all of them with the root.
     """
@@ -184,7 +184,7 @@ class Overwrite:
                 raise Refused(f"overwrite {self.staging.location}", cause, "Finish or undo that restore first")
 
     def read_copy(self) -> None:
-        """Prove that the repository can deliver the copy. The data may be in use. Raises CopyFailed."""
+        """Read the whole copy, to prove that the repository can deliver it. The data may be in use. Raises CopyFailed."""
         repository = self._downloader.repository_for(self._snapshot)
         with _reading(f"read the copy of {self.staging.location}"):
             repository.read_all(self._snapshot.snapshot, self._snapshot.entry)
@@ -219,13 +219,13 @@ class Overwrite:
         UndoRecord(self._host.params["undo_id"], digest).write(self.staging.begin())
 
     def _saved_snapshots(self) -> Listing:
-        """What an earlier call has stored, if the repository still has it. remove_points may have run since."""
+        """List the snapshots of the current data that an earlier call has stored. remove_points may have removed them since."""
         tags = undo_tags({**self._host.params, "undo_id": self.undo_id})
         place = f"place={_place_key(self._host, self._snapshot)}"
         return self._downloader.repository.snapshots_with(*tags, place)
 
     def _digest(self) -> str:
-        """A digest that detects changes to the current data.
+        """Return a digest that detects changes to the current data.
 
         The root is left out, because the workspace may lie in it.
         """
@@ -263,7 +263,7 @@ class Overwrite:
             trees.remove_tree(self._workspace / name)
 
     def _current_data(self, directory: Path) -> Path:
-        """The path of the current data, as a directory that can be renamed."""
+        """Return the path of the current data, as a directory that can be renamed."""
         for taken in (self.staging.content, *directory.iterdir()):
             if os.path.lexists(taken):
                 return taken

@@ -75,7 +75,7 @@ class RestoreLayout:
         *,
         replaces: bool = False,
     ) -> None:
-        """`spared` are real paths that stay as they are when the data around them is replaced."""
+        """Assign the paths. `spared` are real paths that stay as they are when the data around them is replaced."""
         self._volumes = volumes
         self._spared = set(spared)
         #: The recorded links that this host lacks. All paths of the layout assume that they exist.
@@ -115,11 +115,11 @@ class RestoreLayout:
         ]
 
     def requested_for(self, download: Download) -> list[RestoreDestination]:
-        """The destinations of a snapshot as they were given, including those for which another one is authoritative."""
+        """Return the destinations of a snapshot as they were given, including those for which another one is authoritative."""
         return [destination for destination in self.destinations if destination.requested is download]
 
     def owner(self, path: Path) -> tuple[Download, Staging] | None:
-        """The innermost requested copy that has a real path."""
+        """Return the innermost requested copy that has a real path."""
         return next((self._owners[directory] for directory in (path, *path.parents) if directory in self._owners), None)
 
     def stands_alone(self, download: Download) -> bool:
@@ -149,7 +149,7 @@ class RestoreLayout:
                 raise CopyFailed(attempted, *_mismatch(path, staged), path=str(path))
 
     def reached_through(self, path: Path) -> list[Download]:
-        """The downloads with a destination whose source leads through this directory or link."""
+        """Return the downloads with a destination whose source leads through this directory or link."""
         return [
             destination.download for destination in self.destinations if path in self._approach(destination.location)
         ]
@@ -226,7 +226,7 @@ def _link(path: Path) -> str:
 
 
 def _mismatch(path: Path, staged: Path) -> tuple[str, str]:
-    """The cause and the remedy for a path that differs between this host and the backup."""
+    """Return the cause and the remedy for a path that differs between this host and the backup."""
     start = f"another copy or a mount is reached through {path}, which is"
     move = say.command("mv -T {} {}", path, f"{path}.{trees.aside_suffix()}")
     if _is_file(staged):

@@ -193,7 +193,7 @@ class _DataRestore:
             _clean(self._context, [download])
 
     def _overwrite_all(self) -> None:
-        """Take the restores in place as far as `state` says."""
+        """Carry out the steps of the restores in place that the option `state` asks for."""
         state = self._params["state"]
         untouched = [overwrite for overwrite in self._plan.overwrites if not overwrite.staging.is_taken]
         if state in ("downloaded", "restored"):  # find a damaged copy before any service is stopped
@@ -223,7 +223,7 @@ class _DataRestore:
                         overwrite.run()
 
     def _hold_back_used(self) -> None:
-        """Keep a postponed download if a deployment has started a container on its place."""
+        """Leave a postponed download in its workspace if a deployment has started a container on its destination."""
         reserved = [part for entry in self._plan.wanted for part in entry.reserved]
         in_use = {} if self._context.replaces else users_of(self._context.volumes, reserved, replaces=False)
         for entry in self._plan.wanted:
@@ -278,7 +278,7 @@ class RestoreRecorder:
         self._maybe_newer: set[RestoreDestination] = set()  #: the undecided ones whose record is current
 
     def unregistered(self) -> list[RestoreDestination]:
-        """The volumes that the engine lacks although their data is there, such as one that is bound to a surviving disk."""
+        """Return the volumes that the engine lacks although their data is there, such as one that is bound to a surviving disk."""
         found = []
         for destination in self._destinations if self._volumes.is_engine_up else ():
             data = destination.location.data
@@ -290,7 +290,7 @@ class RestoreRecorder:
         return found
 
     def record_lineages(self) -> None:
-        """Let the engine and later backups know which data is in place."""
+        """Register the restored volumes with the engine, and write the lineage records for later backups."""
         for destination in self.unregistered():
             location = destination.location
             self._volumes.create(location.data.source, labels=location.labels, options=location.options)
@@ -325,7 +325,7 @@ class RestoreRecorder:
                 self._withdraw_record(destination)
 
     def _withdraw_record(self, destination: RestoreDestination) -> None:
-        """Remove the record of undecided content, for which the next backup would vouch. Note first what it showed."""
+        """Remove the lineage record of undecided content, so that the next backup does not confirm it. Note first whether it may be newer."""
         context = self._context
         location = destination.location
         may_be_newer = context.proofs.may_be_newer(destination)
@@ -337,7 +337,7 @@ class RestoreRecorder:
             replace_record(lineage_file(self._volumes, location), None)
 
     def record_progress(self) -> None:
-        """Let the release of parked services know which data is in place."""
+        """Record which data is in place, for the release of parked services."""
         records = self._context.records
         paths = [destination.location.path for destination in self._destinations]
         for path in (*paths, *map(real_path, self._context.params["required_paths"])):
@@ -373,7 +373,7 @@ class RestoreRecorder:
         return (is_unread or destination in entry.other_content) and not destination.staging.is_in_place
 
     def _sources_of(self, staging: Staging) -> set[str]:
-        """The names and paths under which services mount a place, or a part of it."""
+        """Return the names and paths under which services mount a place, or a part of it."""
         sources = {path for path in self._context.params["required_paths"] if staging.covers(real_path(path))}
         for destination in self._destinations:
             if destination.staging is staging:

@@ -92,7 +92,7 @@ class DataRestoreChecks:
             raise obstacles.error()
 
     def _check_optional(self) -> None:
-        """Give up the optional downloads rather than let them raise an obstacle of the whole host."""
+        """Skip the optional downloads if the host cannot take them, so that they do not fail the others."""
         missing = self._plan.missing
         optional = [entry for entry in missing if entry.download.is_optional]
         if not optional:
@@ -110,7 +110,7 @@ class DataRestoreChecks:
                 entry.problem = error
 
     def _in_use(self) -> t.Iterator[Refused]:
-        """A refusal for each location with a user that is not stopped for the restore. A reserved one can wait."""
+        """Yield a refusal for each location that a container uses which is not stopped for the restore. A reserved location can wait."""
         replaces = self._context.replaces
         reserved = {part for entry in self._plan.wanted for part in entry.reserved}
         stagings = [staging for staging in self._plan.exclusive if replaces or staging not in reserved]
@@ -128,7 +128,7 @@ class DataRestoreChecks:
         return [] if self._context.replaces else self._context.routes.obstacles(coming)
 
     def _start_remedy(self) -> str:
-        """How to start this host's engine. A restore of the swarm refuses while a former manager runs."""
+        """Say how to start this host's engine. A restore of the swarm refuses while a former manager runs."""
         state = self._host.state.path
         if not (state / RAFT).is_dir():
             return "Start it, and run again"
@@ -228,7 +228,7 @@ def _lost(what: str, snapshot: str) -> Refused:
 
 
 def unfinished_moves(download: Download, *, is_in_place: bool) -> t.Iterator[Refused]:
-    """A refusal for each part that an interrupted run has half replaced.
+    """Yield a refusal for each part that an interrupted run has half replaced.
 
     A restore in place resumes an interrupted restore in place.
     """
@@ -258,7 +258,7 @@ def require_movable(staging: Staging, verb: str = "restore") -> None:
 
 
 def users_of(volumes: Volumes, stagings: t.Iterable[Staging], *, replaces: bool) -> dict[Staging, list[Json]]:
-    """The started containers that use each location, if there are any.
+    """Return the started containers that use each location, if there are any.
 
     One that mounts a directory around the location counts only if data may be replaced. Otherwise a running service would
     keep an inner copy from being restored to a place that is still empty.

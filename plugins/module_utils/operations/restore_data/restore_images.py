@@ -85,7 +85,7 @@ class HostImages:
         return self._context.volumes.root / f"{_MARKER}{image.id.rpartition(':')[2]}"
 
     def _load(self, image: ImageStep) -> None:
-        """Load an image so that it outlasts a power cut, or else is known to be in doubt."""
+        """Load an image and flush it to disk. A marker shows meanwhile that a power cut may have broken it."""
         marker = self._marker(image)
         if marker.exists():
             # Even without the image, the engine may have broken layers. It deletes them only with an image that has them.
@@ -119,7 +119,7 @@ class HostImages:
         return [found for found in self._context.host.engine.containers() if found.get("ImageID") == local_id]
 
     def failed(self, *, optional: bool = False) -> dict[str, str]:
-        """Problems by image name: failed loads, and images whose local ID differs from the ID that services use."""
+        """Return the problems by image name: failed loads, and images whose local ID differs from the ID that services use."""
         problems = {}
         for name, image in self._named.items():
             if image.optional != optional:
@@ -129,7 +129,7 @@ class HostImages:
         return problems
 
     def skipped(self) -> dict[str, str]:
-        """The problems that fail nothing. In a running swarm, another image under a saved tag is an ordinary update."""
+        """Return the problems that are only warnings, by image name. In a running swarm, another image under a saved tag is an ordinary update."""
         problems = {**self.failed(optional=True), **self._foreign}
         for name, image in () if self._context.replaces else self._named.items():
             if not image.optional and (tag := self._downloader.taken_tag(image)):

@@ -55,7 +55,7 @@ class DestinationObserver:
         return DownloadPlan(entries, self._awaited, unrecorded)
 
     def _plan_download(self, download: Download) -> PlannedDownload:
-        """Observe, decide, and name the places that the decision concerns."""
+        """Inspect the destinations of one snapshot, and decide what happens to each."""
         options = SnapshotOptions(
             choice=self._choice_for(download),
             is_optional=download.is_optional,
@@ -87,7 +87,7 @@ class DestinationObserver:
         return entry
 
     def _choice_for(self, download: Download) -> str:
-        """What the suboption other_content means for the content that is here."""
+        """Resolve the suboption other_content for the content that this host has."""
         choice = "unchecked" if self._context.replaces else download.snapshot.other_content
         if choice == "set_aside_unrelated":
             destinations = (found for found in self._layout.destinations if found.download is download)
@@ -95,14 +95,14 @@ class DestinationObserver:
         return "set_aside" if choice == "replace" else choice
 
     def _proof_of(self, download: Download, choice: str) -> KeptBecause:
-        """Why the content of an ordinary snapshot may stay."""
+        """Return why the content of an ordinary snapshot may stay."""
         if _replaces_survivors(download):
             return "restored" if self._proofs.has_just_restored(download) else ""
         compares = choice == "fail" or (choice == "set_aside" and download.stagings[0] in self._users)
         return self._proofs.find(download, compares=compares)
 
     def _observe(self, download: Download, options: SnapshotOptions) -> tuple[FoundContent, list[Staging]]:
-        """What an ordinary snapshot finds, and the occupied places for which it needs a proof or a choice."""
+        """Inspect the destinations of an ordinary snapshot. Also returns the occupied ones, which need a proof or a choice."""
         staging = download.stagings[0]
         needs_proof = options.choice != "unchecked"
         other_mounts = []
@@ -126,7 +126,7 @@ class DestinationObserver:
         return found, occupied
 
     def _observe_optional(self, download: Download, options: SnapshotOptions) -> tuple[FoundContent, list[Staging]]:
-        """Like _observe(). No lineage record vouches for an optional copy."""
+        """Inspect the destination of an optional copy, like _observe(). Such a copy has no lineage record."""
         staging = download.stagings[0]
         found = FoundContent(is_occupied=not self._is_absent(download))
         if not found.is_occupied or options.choice == "unchecked":
@@ -170,7 +170,7 @@ class DestinationObserver:
         return any(map(self._is_occupied, stagings))
 
     def _free_parts(self, download: Download, reserved: t.Container[Staging] = ()) -> list[Staging]:
-        """The places of a snapshot, without the mounts inside them that keep their content."""
+        """Return the places of a snapshot, without the mounts inside them that keep their content."""
         mounts = (mount for mount in download.mounts if mount in reserved or not self._is_occupied(mount))
         return [*download.stagings, *mounts]
 
@@ -200,7 +200,7 @@ class DestinationObserver:
         return not any(trees.has_content(staging.location.path) for staging in download.stagings)
 
     def _is_overwritable(self, download: Download) -> bool:
-        """Empty locations and finished downloads are restored normally, because that needs no extra space."""
+        """Whether a snapshot is restored in place. Empty locations and finished downloads are not, because they need no extra space."""
         staging = download.stagings[0]
         if obstacle_of(download):
             return False

@@ -79,7 +79,7 @@ def _action(entry: PlannedDownload, staging: Staging) -> DataAction:
 
 
 def _content_notes(entry: PlannedDownload) -> t.Iterator[str]:
-    """Say what the user would not expect of content that stays."""
+    """Yield notes on existing content that is kept, where it differs from the backup."""
     download = entry.download
     found = entry.found
     decision = entry.decision
@@ -140,7 +140,7 @@ def _in_place_notes(context: RestoreContext, plan: DownloadPlan) -> t.Iterator[s
 
 
 def _mount_notes(entry: PlannedDownload) -> list[str]:
-    """A sentence on each file system that is mounted inside the destinations of a download."""
+    """Return a sentence on each file system that is mounted inside the destinations of a download."""
     download = entry.download
     outcomes = {path: f"is not restored, because {reason}" for path, reason in download.left.items()}
     for mount in download.mounts:
@@ -167,7 +167,7 @@ def _missing_paths(context: RestoreContext, plan: DownloadPlan) -> list[str]:
 
 
 def _will_exist(given: str, pending: t.Mapping[Path, Staging]) -> bool:
-    """A path inside a copy that has not been downloaded is taken to be a part of it."""
+    """Whether a path will exist after the restore. A path inside a copy that is not downloaded yet is assumed to."""
     path = real_path(given)
     staging = next((pending[directory] for directory in (path, *path.parents) if directory in pending), None)
     if staging is None or not staging.covers(path):

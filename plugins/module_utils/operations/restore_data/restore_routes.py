@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Give services their paths back during a restore, and report where this host differs from the one that was backed up."""
+"""Recreate the links and directories through which services reach their data, and report where this host differs from the backup."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ class RouteRestore:
                 self._plan.create()
 
     def add_other_mounts(self, wanted: t.Container[Download], unavailable: t.Container[object]) -> None:
-        """Complete the mounts without a copy of their own, once the copies are in place: these bring their own links."""
+        """Create the links and directories of the mounts that have no copy. The copies must be in place, since they bring their own links."""
         for mount, route in self._mounts:
             passed = self._plan.follow(mount["source"], route)
             if any(self._download_of(path) in unavailable for path in passed):
@@ -74,7 +74,7 @@ class RouteRestore:
         self.create_planned()
 
     def notes(self, coming: t.Container[Download]) -> list[str]:
-        """The warnings about this host's links and disks. `coming` has the downloads that it gets."""
+        """Return the warnings about this host's links and disks. `coming` has the downloads that it gets."""
         links = [say.text("{}. {}", link.cause, link.remedy) for link in self._displaced_links(coming)]
         return [say.warning(text) for text in dict.fromkeys([*links, *self._disk_notes(coming)])]
 
@@ -88,7 +88,7 @@ class RouteRestore:
         return owner[0] if owner else None
 
     def _displaced_links(self, coming: t.Container[Download]) -> t.Iterator[_DisplacedLink]:
-        """Find the differing links that separate mounts, or that contradict the copy around them."""
+        """Yield the recorded links that this host has replaced, if that separates mounts or contradicts the copy around them."""
         routes: dict[Path, list[Waypoint]] = {Path(mount["source"]): route for mount, route in self._mounts}
         copied = set()
         for destination in self._layout.destinations:

@@ -104,7 +104,7 @@ class StagedDownloads:
                 trees.copy_tree(directory / CONTENT, workspace / CONTENT, attempted=attempted, timeout=timeout)
 
     def _workspaces(self, download: Download) -> list[Path]:
-        """A workspace for each destination of a snapshot.
+        """Return a workspace for each destination of a snapshot.
 
         Files that a dump builds for a path owned by another copy are discarded.
         """

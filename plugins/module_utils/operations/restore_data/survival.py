@@ -49,7 +49,7 @@ class SurvivalProofs:
         self._comparisons: dict[Download, SnapshotComparison] = {}
 
     def find(self, download: Download, *, compares: bool) -> KeptBecause:
-        """Why the content may stay in place of a snapshot; empty without proof. The volumes of a dump each need one."""
+        """Return the reason why the content may stay in place of a snapshot; empty without proof. The volumes of a dump each need one."""
         proofs = [self._of_place(staging) for staging in download.stagings]
         if all(proofs) and not (proofs[0] == "survived" and self._has_lost_mount(download)):
             return proofs[0]
@@ -72,7 +72,7 @@ class SurvivalProofs:
         return is_backdated(self._volumes, location) or not is_renewed
 
     def may_be_newer(self, destination: RestoreDestination) -> bool:
-        """Whether the content has, or had, the record of this data, and has missed no backup.
+        """Whether the content may be newer than the backup: it has or had the record of this data, and has missed no backup.
 
         That is no proof: a data root that was copied to another disk has such records, but so has half a copy.
         """
@@ -106,7 +106,7 @@ class SurvivalProofs:
         return summarize(destination.location.path), stored
 
     def outdated_since(self, destination: RestoreDestination) -> str:
-        """The time of the record if it shows that the content is an earlier state of the data; else an empty string."""
+        """Return the time of the record if it shows that the content is an earlier state of the data; else an empty string."""
         record = current_record(self._volumes.root, destination.location)
         if not record or record.id != destination.given.lineage or record.snapshot.startswith((DECLINED, PROVEN)):
             return ""
@@ -145,7 +145,7 @@ class SurvivalProofs:
         return ""
 
     def by_record(self, destination: RestoreDestination) -> KeptBecause:
-        """What the lineage record proves. A record can outlive its directory, or be copied without all of it."""
+        """Return the proof that the lineage record gives, if any. A record can outlive its directory, or be copied without all of it."""
         given = destination.given
         location = destination.location
         record = current_record(self._volumes.root, location)
@@ -199,7 +199,7 @@ def _created(destination: RestoreDestination) -> int:
 
 
 def _has_missed_copy(record: Lineage, destination: RestoreDestination, vouched: int) -> bool:
-    """Backups before release 1.4.0, which note no last change, did not renew the record."""
+    """Whether this host's data was last confirmed before the backup began. Backups before 1.4.0 confirmed nothing, so for them only restored data is judged."""
     return bool(destination.given.last_change or record.snapshot) and vouched < _created(destination)
 
 
@@ -208,14 +208,14 @@ def _predates_copy(file: Path, destination: RestoreDestination) -> bool:
 
 
 def _has_only_placeholders(destination: RestoreDestination) -> bool:
-    """Whether all data has given way to new, empty files, such as a .gitkeep."""
+    """Whether the destination has only new, empty files, such as a .gitkeep, although the copy has data."""
     if not (destination.given.size and destination.staging.has_content):
         return False
     return not any(size or _predates_copy(file, destination) for file, size in _files(destination.location.path))
 
 
 def _files(path: Path) -> t.Iterator[tuple[Path, int]]:
-    """The regular files at or below a path, with their sizes."""
+    """Yield the regular files at or below a path, with their sizes."""
     for name, status in walk(path, NOTHING, is_live=True):
         if stat.S_ISREG(status.st_mode):
             yield path / os.fsdecode(name), status.st_size

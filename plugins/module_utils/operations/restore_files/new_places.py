@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where restored files go without replacing anything: a new entry of a directory, or a new volume.
+"""Put restored files where they replace nothing: into a new entry of a directory, or into a new volume.
 
 The files are assembled in a private workspace on the same file system, and get their name by one rename.
 """
@@ -84,7 +84,7 @@ class NewVolume:
     """A local volume that backups ignore until it is used. It has neither the options nor the labels of the original."""
 
     def __init__(self, volumes: Volumes, name: str, file_name: str) -> None:
-        """`file_name` is for content that is a single file."""
+        """Choose the name of the volume. `file_name` is for content that is a single file."""
         self._volumes = volumes
         self._name = name
         self._file_name = file_name

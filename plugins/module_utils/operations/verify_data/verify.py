@@ -87,7 +87,7 @@ class DataVerification:
         )
 
     def _shortage(self, snapshots: t.Sequence[SnapshotStep]) -> str:
-        """Why these snapshots do not fit on this host, as a clause; empty if they do."""
+        """Say why these snapshots do not fit on this host, as a clause; empty if they do."""
         try:
             self._require_room(snapshots)
         except Refused as error:
@@ -155,7 +155,7 @@ def require_consistent(params: t.Mapping[str, t.Any]) -> None:
 
 
 def _part(content: Path, mount: Json) -> Path:
-    """The restored data that a mount shows. As for the engine, a subpath must exist, and no link may lead outside."""
+    """Return the part of the restored data that a mount shows. As for the engine, a subpath must exist, and no link may lead outside."""
     root = Path(os.path.realpath(content))
     part = Path(os.path.realpath(root / mount["subpath"]))
     if not is_within(part, root) or not part.exists():

@@ -42,7 +42,7 @@ def parse_request(values: t.Iterable[t.Any]) -> tuple[list[Selector], list[Selec
 
 
 def current_image(point: Point, service: Service, node_ids: t.Collection[str]) -> SavedImage | None:
-    """The saved image that a service names now, preferably in the version that one of these nodes had."""
+    """Return the saved version of the image that a service uses now, preferably the one that one of these nodes had."""
     own = (image for image in point.images_of.get(service.name, ()) if image.matches(service.facts.image))
     digest = service.facts.image.partition("@")[2]
     return max(
@@ -69,7 +69,7 @@ class ImageRestore:
         self.lines: list[str] = []
 
     def has_only_images(self, selector: Selector) -> bool:
-        """Whether an image is all there is to restore. It does not make up for data that the point lacks."""
+        """Whether the selected services have a saved image, and neither a copy nor local data."""
         services = [] if has_copies(selector, self._point) else self._selected(selector)
         return any(service.name in self._point.images_of for service in services) and not any(
             map(self._has_data, services)
@@ -116,7 +116,7 @@ class ImageRestore:
         return saved
 
     def _without_unrequested(self, services: list[Service]) -> list[Service]:
-        """A pattern that matches requested images leaves out those saved by default, whose services may be broken."""
+        """Leave out the images that were saved only by default, if the pattern also matches requested ones. Their services may be broken."""
         origins = self._point.image_origins
         names = {service.name for service in services}
         unrequested = {name for name in names & origins.keys() if origins[name].saving == "default"}
@@ -144,7 +144,7 @@ class ImageRestore:
 
     @functools.cached_property
     def _lost(self) -> dict[str, str]:
-        """By service, a clause on a backed-up volume that it mounts, and that no node has."""
+        """The services that mount a backed-up volume which no node has, each with a clause that says so."""
         present = {(use.service, use.template) for item in self._swarm.items for use in item.uses}
         mounted = {
             (name, mount["Source"]) for name, service in self._swarm.services.items() for mount in service.mounts
@@ -160,7 +160,7 @@ class ImageRestore:
         return lost
 
     def _nodes_for(self, service: Service) -> list[str]:
-        """The nodes that load the image of a service.
+        """Return the nodes that load the image of a service.
 
         A task with local data gets its image only where that is. Elsewhere it would start on an empty volume.
         """
@@ -186,7 +186,7 @@ class ImageRestore:
         return list(homes.values()) or former or eligible
 
     def _homes(self, service: Service) -> dict[int, str]:
-        """The node of each slot that has local data, or for which an interrupted run has chosen one."""
+        """Return the node of each slot that has local data, or for which an interrupted run has chosen a node."""
         if recorded := recorded_slots(service.spec):
             return recorded
         located = self._located[service.name]

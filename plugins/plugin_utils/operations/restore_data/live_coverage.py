@@ -22,7 +22,7 @@ from ...stores.points.sources.swarm_data import SwarmData
 
 
 def refuse_substitutes(point: Point, targets: t.Iterable[RestoreTarget], data_points: t.Iterable[str]) -> None:
-    """Refuse to give a task the copy of what it got in place of its lost data, unless swarm_data_points names it."""
+    """Refuse to restore a copy that was made after its task had lost the original data, unless swarm_data_points names it."""
     chosen = matching_copies(Selector.parse(list(data_points), "swarm_data_points"), point)
     chosen_lineages = {copy.lineage for copy in chosen}
     for copy in (target.copy for target in targets):
@@ -68,7 +68,7 @@ def refuse_missed_tasks(swarm: SwarmData, point: Point, live: LiveRestore, succe
 def _tasks_without(
     target: RestoreTarget, swarm: SwarmData, point: Point, live: LiveRestore
 ) -> t.Iterator[tuple[str, str]]:
-    """Yield each possible owner of a copy that has no copy of its own, with a host on which it has data of that name."""
+    """Yield each service that may own a copy and has no other copy, with a host on which it mounts data of that name."""
     others = (copy for copy in point.copies if copy.data == target.copy.data and copy is not target.copy)
     with_own_copy = {use.service for copy in others for use in copy.uses if use.slots}
     owners = swarm.services.keys() & {use.service for use in target.copy.uses}
@@ -78,7 +78,7 @@ def _tasks_without(
 
 
 def coverage_lines(swarm: SwarmData, live: LiveRestore, selectors: t.Sequence[Selector]) -> t.Iterator[str]:
-    """Name what the requested services do not get, what others get unasked, and the owners that no longer exist."""
+    """Warn of requested data that is not restored, of other services that are rolled back too, and of removed services."""
     named = set()
     for name, service in swarm.services.items():
         if any(selector.selects_service(service.names) for selector in selectors):

@@ -287,7 +287,7 @@ def _destinations(
 def _images_for(
     swarm: SwarmData, point: Point, targets: t.Iterable[RestoreTarget]
 ) -> t.Iterator[tuple[str, SavedImage]]:
-    """The images to load, each with its host. Older data may need another image than its service has now."""
+    """Yield the images to load, each with its host. Older data may need another image than its service has now."""
     for target in targets:
         node_id = target.copy.node_id
         for name in (use.service for use in target.copy.uses):
@@ -313,7 +313,7 @@ def _without_network(copies: t.Sequence[Copy]) -> list[Copy]:
 
 
 def _refuse_second_rollback(updated: t.Sequence[str], released: set[str], targets: t.Iterable[RestoreTarget]) -> None:
-    """Refuse to start over if a service that runs again would lose its writes to data that no updated one mounts."""
+    """Refuse to start an unfinished restore over if that would roll back a service that runs again and shares no data with an updated one."""
     for target in targets:
         writers = released & {use.service for use in target.copy.uses if not use.read_only}
         if writers and not any(use.service in updated for use in target.copy.uses):
@@ -377,7 +377,7 @@ def ask(play: Play) -> Plan:
 
 @PLANNER.phase(required=["__restore_data_plan", "__restore_data_downloaded", "__restore_data_reserved"])
 def downloaded(play: Play) -> Plan:
-    """Go on only if every host has all its data at hand, and is reserved for this run."""
+    """Go on only if every host has downloaded all its data, and is reserved for this run."""
     planned = play.required("plan", RestoreDataPlan)
     reports = restoring.describe(play, "downloaded", planned.steps, is_done=False)
     failures = reports.failures
@@ -397,14 +397,14 @@ def released(play: Play) -> Plan:
 
 @PLANNER.phase(required=["__restore_data_plan", "__restore_data_saved"])
 def saved(play: Play) -> Plan:
-    """Overwrite nothing unless the repository has the current data of all hosts."""
+    """Go on only if the repository has the current data of all hosts, which will be overwritten."""
     if failures := _host_failures(play.outcomes("saved", DataRestoreResult)):
         return Plan(failures=[*failures, _RUN_AGAIN])
     return Plan(lines=_undo_lines(play, "saved"))
 
 
 def _undo_lines(play: Play, result_name: str, applied: str = "") -> list[str]:
-    """Report lines that say how to undo the restore.
+    """Return the lines that say how to undo the restore.
 
     The undo of an interrupted restore stores nothing new, so the ID that it has `applied` is not offered again.
     """
@@ -420,7 +420,7 @@ def _undo_lines(play: Play, result_name: str, applied: str = "") -> list[str]:
 
 
 def _last_move(play: Play) -> str:
-    """The name of the result that says where the data is now."""
+    """Return the name of the registered result that says where the data is now."""
     return "moved_again" if play.outcomes("moved_again", DataRestoreResult) else "restored"
 
 
@@ -433,7 +433,7 @@ def _last_move(play: Play) -> str:
     ]
 )
 def replaced(play: Play) -> Plan:
-    """Start no task unless all data is in place."""
+    """Go on to start the tasks only if all data is in place."""
     planned = play.required("plan", RestoreDataPlan)
     stopped = play.outcome("stopped_again", DataServicesResult)
     failures = restoring.describe(play, _last_move(play), planned.steps, is_done=True).failures
@@ -453,7 +453,7 @@ def replaced(play: Play) -> Plan:
 
 
 def expected_applications(play: Play) -> Expected:
-    """Every service that was stopped must work on its data, even if it did not before."""
+    """Return the services to check: each one that was stopped must work on its data, even if it did not before."""
     cluster_id = play.required("begin", RestoreDataRequest).cluster_id
     names = play.required("plan", Restarted).names
     return Expected(swarms=[cluster_id], services=names)
@@ -571,7 +571,7 @@ def cancel(play: Play) -> CancelPlan:
 
 @PLANNER.phase(required=["__restore_data_reverted"])
 def reverted(play: Play) -> Plan:
-    """Start no task while any data is half replaced."""
+    """Go on to start the tasks only if no data is half replaced."""
     failures = _host_failures(play.outcomes("reverted", DataRestoreResult))
     return Plan(failures=[*failures, "The services stay stopped."] if failures else [])
 

@@ -76,7 +76,7 @@ def _host(play: Play, point: Point, copy: Copy, attempted: str) -> str:
 
 
 def _name(point: Point, copy: Copy) -> str:
-    """The name of the extracted data.
+    """Return the name for the extracted data.
 
     It never equals the name of the live data, even if that is lost, because a task could start on the incomplete files.
     """
@@ -92,7 +92,7 @@ def _raw_dump(copy: Copy, attempted: str) -> SnapshotStep:
 
 
 def _files(play: Play, point: Point, copy: Copy) -> tuple[SnapshotStep, list[ImageStep]]:
-    """The step that extracts the files of a copy.
+    """Return the steps that extract the files of a copy, and load the image for a dump.
 
     A dump needs its other volumes too.
     """

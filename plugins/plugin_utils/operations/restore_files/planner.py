@@ -104,7 +104,7 @@ def plan(play: Play) -> FilesPlan:
 
 
 def _checked_source(options: RestoreFilesOptions) -> Selector | None:
-    """Raises Refused for options that contradict each other."""
+    """Parse restore_files_source. Raises Refused for options that contradict each other."""
     selectors = Selector.parse([options.source], "restore_files_source")
     has_destination = options.directory or options.as_volume
     if options.directory and options.as_volume:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compose what a restore takes from the recovery points of a swarm into one point. Pure."""
+"""Combine the best copies from the recovery points of a swarm into one point to restore. Pure."""
 
 from __future__ import annotations
 
@@ -83,7 +83,7 @@ class Composition:
     # -- which data ----------------------------------------------------------------------------------------------
 
     def _wanted(self) -> tuple[set[str], set[str]]:
-        """The lineages of the current data, and of the retired data."""
+        """Return the lineages of the current data, and those of the retired data."""
         current = set(self._points[0].copies)
         if not self._scope.with_older:
             return current, set()
@@ -130,7 +130,7 @@ class Composition:
     # -- which copies --------------------------------------------------------------------------------------------
 
     def _whole_dumps(self, best: t.Mapping[str, JudgedPoint]) -> dict[str, JudgedPoint]:
-        """Take all volumes of a dump from it, rather than newer files of some, if a mounted one needs that dump."""
+        """Choose a dump for all its volumes if a mounted volume needs it, even if some have newer copies of their files."""
         found: dict[str, JudgedPoint] = {}
         for lineage, origin in best.items():
             coverage = self._known[lineage].coverage if lineage in self._known else None
@@ -141,7 +141,7 @@ class Composition:
         return found
 
     def _taken(self, origin: JudgedPoint, lineage: str) -> Copy:
-        """A copy with its assessment, assigned to the last known location of its data.
+        """Return a copy marked with its flaw, and assigned to the last known location of its data.
 
         A restore may have moved the data since.
         """
@@ -194,7 +194,7 @@ class Composition:
         return list(copies.values())
 
     def _without_outdated_parts(self, copies: t.Sequence[Copy]) -> t.Iterator[Copy]:
-        """Retire the files that the newer copy of a directory around them has too. That copy cannot replace a dump."""
+        """Drop or retire a copy of files if the newer copy of a directory around it has them too. Dumps stay."""
         paths = PathIndex((copy.path, copy) for copy in copies if copy.method != "dump" and not copy.is_retired)
         for copy in copies:
             is_files = copy.point and copy.method != "dump" and copy.lineage not in self._scope.fixed
@@ -231,7 +231,7 @@ class Composition:
         return copy.flaw is Flaw.SUBSTITUTE or (origin.ledger is None and not origin.is_complete)
 
     def _mount(self, copy: Copy, use: Use, slot: int) -> object:
-        """The key that identifies a mount of a task. A task of a global service is known by the name of its node."""
+        """Return the key that identifies a mount of a task. A task of a global service is known by the name of its node."""
         origin = self._base if copy.node_id in self._present else self._origins[copy.lineage].point
         return use.service, use.template, slot or origin.hostname(copy.node_id)
 
@@ -260,7 +260,7 @@ class Composition:
     # -- what they need ------------------------------------------------------------------------------------------
 
     def _dump_origins(self) -> dict[str, JudgedPoint]:
-        """The point from which each service's dump comes.
+        """Return the point from which each service's dump comes.
 
         A dump is restored by the command and the image that were recorded with it.
         """
@@ -274,7 +274,7 @@ class Composition:
         return origins
 
     def _best_images(self) -> tuple[list[SavedImage], set[str]]:
-        """The newest images of each service, then those of older dumps; and the services that lack a selected one."""
+        """Return the newest images of each service, then those of older dumps; and the services that lack a selected one."""
         selected = {*self._base.images_of, *self._base.services_needing_images}
         wanted = set(selected)
         for copy in self._copies:
@@ -345,7 +345,7 @@ class Composition:
 
 
 def _image_ids(point: Point, copy: Copy) -> list[str]:
-    """The images that the services of a copy had on its node, whether or not the point has saved them."""
+    """Return the images that the services of a copy had on its node, whether or not the point has saved them."""
     ids = []
     for use in copy.uses:
         origin = point.image_origins.get(use.service)
@@ -355,7 +355,7 @@ def _image_ids(point: Point, copy: Copy) -> list[str]:
 
 
 def _digests(point: Point, image: SavedImage) -> list[str]:
-    """The digests of a saved image. Before release 1.3.0, a point had them only in the specs of its services."""
+    """Return the digests of a saved image. Before release 1.3.0, a point had them only in the specs of its services."""
     if image.digests is not None:
         return image.digests
     references = (ImageReference.parse(point.services[name].image) for name in image.services)

@@ -64,7 +64,7 @@ class CopyChoice:
         return say.options({_FROM: {choice.source: self._point.hostname(choice.node_id) for choice in chosen}})
 
     def selected(self, selectors: t.Iterable[Selector], omitted_nodes: t.Container[str], attempted: str) -> list[Copy]:
-        """The copies that are named, with those of the same dump and those of the paths inside them."""
+        """Return the copies that are named, with those of the same dump and those of the paths inside them."""
         point = self._point
         wanted: set[str] = set()
         for selector in selectors:
@@ -86,7 +86,7 @@ class CopyChoice:
         return [copy for copy in point.copies if copy.snapshot in wanted]
 
     def single(self, selector: Selector, attempted: str) -> Copy:
-        """The one copy that is named: the preferred one, else the one that was in use."""
+        """Return the one copy that is named: the preferred one, else the one that was in use."""
         point = self._point
         found = _current(selector, point)
         found = [copy for copy in found if copy.source == selector.text] or found
@@ -121,7 +121,7 @@ class CopyChoice:
             self.lines.append(line)
 
     def resolved(self, targets: t.Iterable[RestoreTarget], attempted: str) -> list[RestoreTarget]:
-        """Give each place one copy: the preferred one, else the one that was in use."""
+        """Keep one copy for each destination: the preferred one, else the one that was in use."""
         by_place: dict[tuple[str, LocalData], list[RestoreTarget]] = collections.defaultdict(list)
         for target in targets:
             by_place[target.host, target.data].append(target)
@@ -154,7 +154,7 @@ class CopyChoice:
         return winner
 
     def _with_preferred(self, targets: t.Sequence[RestoreTarget], copy: Copy) -> list[RestoreTarget]:
-        """Put a stale copy in the place of the one that was in use."""
+        """Replace the copy that was in use by the stale one that swarm_data_from prefers."""
         used = [target for target in targets if target.copy.data == copy.data and _is_used(target.copy)]
         if _is_used(copy) or not used:
             return list(targets)
@@ -175,19 +175,19 @@ def has_copies(selector: Selector, point: Point) -> bool:
 
 
 def optional_copies_of(selectors: t.Sequence[Selector], point: Point) -> list[Copy]:
-    """The optional copies of the named services and directories."""
+    """Return the optional copies of the named services and directories."""
     optional = (copy for copy in point.copies if copy.is_optional)
     return [copy for copy in optional if any(_includes(selector, point, copy) for selector in selectors)]
 
 
 def matching_copies(selectors: t.Iterable[Selector], point: Point) -> list[Copy]:
-    """The copies that a restore of these names takes by default."""
+    """Return the copies that a restore of these names takes by default."""
     named = (copy for selector in selectors for copy in _current(selector, point))
     return [copy for copy in named if not point.is_stale(copy) or point.is_of_earlier_run(copy)]
 
 
 def named_copies(selector: Selector, point: Point, attempted: str) -> list[Copy]:
-    """The copies that the user's selection matches. Raises Refused if there is none."""
+    """Return the copies that the user's selection matches. Raises Refused if there is none."""
     found = _current(selector, point)
     if not found:
         ordinary = [copy for copy in point.copies if not copy.is_optional]
@@ -203,7 +203,7 @@ def _is_used(copy: Copy) -> bool:
 
 
 def _current(selector: Selector, point: Point) -> list[Copy]:
-    """The copies that a name means.
+    """Return the copies that a selector matches, without superseded ones.
 
     Retired data is restored only by name, and only if no newer data has that name. The name of a service or a directory means
     its current data, if it has any.
@@ -227,7 +227,7 @@ def _names_of(point: Point, copy: Copy) -> list[ObjectName]:
 
 
 def _selects(selector: Selector, point: Point, copy: Copy) -> bool:
-    """Only its exact path lets an optional copy replace anything."""
+    """Whether a selector matches a copy. An optional copy is matched only by its exact path."""
     return selector.text == copy.source if copy.is_optional else _includes(selector, point, copy)
 
 

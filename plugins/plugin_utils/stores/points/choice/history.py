@@ -69,7 +69,7 @@ class PointHistory:
         return self._chosen(None)
 
     def best_for_swarm(self) -> ChosenPoint:
-        """What best_with_archive() would choose, without reading the archive. The point has none unless one is good."""
+        """Choose like best_with_archive(), without reading the archive. The point has an archive only if one is good."""
         failed = self._judgement.review.of(ARCHIVE).failed
         for listed in self._candidates:
             judged = None if listed.id in failed else self._readable(listed)
@@ -79,7 +79,7 @@ class PointHistory:
         return dataclasses.replace(chosen, point=dataclasses.replace(chosen.point, archive=None))
 
     def best_with_archive(self, directory: Path, failed: t.Container[str] = ()) -> ChosenPoint:
-        """Like best(), and write the newest good archive into a directory.
+        """Choose like best(), and extract the newest good archive into a directory.
 
         `failed` has the points whose archive failed verification.
         """
@@ -152,7 +152,7 @@ class PointHistory:
         return composition
 
     def _fixed(self) -> tuple[dict[str, JudgedPoint], dict[str, JudgedPoint]]:
-        """The points that are prescribed for particular data, and for what was copied together with it.
+        """Return by lineage the points that the user or an unfinished restore prescribes, and those of the data that was copied together with it.
 
         What the user names overrides the choice of an unfinished restore.
         """
@@ -232,5 +232,5 @@ def _services_since(older: Point, newer: Point) -> list[str]:
 
 
 def _without_remedy(error: SwarmError) -> str:
-    """The error advises choosing another recovery point, which the run has just done."""
+    """Describe an error without its advice to choose another recovery point, which the run has just done."""
     return str(SwarmError(error.attempted, error.cause))

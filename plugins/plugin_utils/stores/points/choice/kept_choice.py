@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The copies that restore_data has chosen. The label of each stopped service keeps them for a rerun. Pure.
+"""Record in the label of each stopped service which copies restore_data has chosen, so that a rerun takes the same. Pure.
 
 Without that, a backup, a verification or the clock could give `latest` or a time another meaning halfway through a restore.
 """
@@ -40,7 +40,7 @@ class KeptChoice:
                 self._writers.setdefault(use.service, set()).update(writers)
 
     def of(self, service: Service) -> Json:
-        """The choice to record in the label of a service."""
+        """Return the choice to record in the label of a service."""
         writers = sorted(self._revisions.keys() & self._writers.get(service.name, {service.name}))
         return {
             "request": self._request,
@@ -50,7 +50,7 @@ class KeptChoice:
         }
 
     def updated_writers(self, stopped: t.Iterable[Service]) -> list[str]:
-        """The services that write to the data of an unfinished restore, and have changed since it stopped them.
+        """Return the services that write to the data of an unfinished restore, and have changed since it stopped them.
 
         Their earlier version may have migrated that data.
         """
@@ -62,7 +62,7 @@ class KeptChoice:
         return sorted(updated)
 
     def point_id(self, stopped: t.Iterable[Service]) -> str:
-        """The point ID that identifies this restore: the ID of the interrupted restore that it resumes, or of its newest copy."""
+        """Return the point ID that identifies this restore: the ID of the interrupted restore that it resumes, or of its newest copy."""
         for service in stopped:
             if (
                 service.name in self._points
@@ -73,7 +73,7 @@ class KeptChoice:
 
 
 def kept_points(services: t.Iterable[Service], wanted: t.Any) -> dict[str, str]:
-    """By lineage, the points of the unfinished restores that this request repeats, or names by their ID."""
+    """Return by lineage the points of the unfinished restores that this request repeats, or names by their ID."""
     found: dict[str, str] = {}
     for service in services:
         choice = recorded_choice(service.spec)

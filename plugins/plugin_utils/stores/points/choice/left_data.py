@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tell restore and replay which copy is current, where a task had left its data at the time of the backup. Pure.
+"""Find the current copy for restore and replay, if a task ran on a node without its data at the time of the backup. Pure.
 
 The archive has such a task on the node with the substitute, and the hosts were inspected before they got either copy.
 """
@@ -22,7 +22,7 @@ from .target import RestoreTarget
 def copies_of_strayed_services(
     chosen: ChosenPoint, targets: t.Iterable[RestoreTarget], hosts: t.Mapping[str, HostStorage]
 ) -> dict[str, list[DataCopy]]:
-    """By host, the copies that it will have for the services of which a task may have left its data.
+    """Return by host the copies that it will have of the services whose tasks may have moved away from their data.
 
     Those that the point counts for a task were current at its time. A later decision on a surviving host outranks that.
     """

@@ -16,7 +16,7 @@ from .target import RestoreTarget
 
 
 class DataMovedSinceBackup:
-    """Keeps a restore from marking its copies as current where another host has newer data.
+    """Marks the restored copies as outdated where another host has newer data.
 
     Attributes:
         targets: All restore targets, including those of moved data.

@@ -81,7 +81,7 @@ class Succession:
         return found.host if found else ""
 
     def name_of(self, node_id: str) -> str:
-        """How the user's map can name a node: by its host name, unless another node has that too."""
+        """Return the name of a node for the user's map: its host name, or its ID if another node has that name too."""
         hostname = next((node.hostname for node in self.nodes if node.id == node_id), "")
         return hostname if hostname and len(self._nodes_named(hostname)) == 1 else node_id
 
@@ -111,7 +111,7 @@ class Succession:
         raise Refused(f"restore on {host}", other_swarm.describe(host, info), remedy)
 
     def _way_out(self, host: str) -> str:
-        """Say how a host leaves its swarm. That may be dissolved only if all its nodes are hosts of the lost swarm."""
+        """Say how a host leaves its other swarm. Advise to dissolve that swarm only if all its nodes are hosts of the lost one."""
         own = self.elsewhere[host]
         former = {node.host for node in self.nodes}
         members = {
@@ -123,12 +123,12 @@ class Succession:
         return other_swarm.way_out(host, own)
 
     def renamed(self) -> dict[str, str]:
-        """The new host name of each node that gets another one, by node ID."""
+        """Return the new host name of each node that gets another one, by node ID."""
         names = {node: self.infos[self.hosts[node.id]].hostname for node in self.nodes if node.id in self.hosts}
         return {node.id: name for node, name in names.items() if name and name != node.hostname}
 
     def replaced_by(self) -> dict[str, list[str]]:
-        """The IDs of the nodes that each host replaces."""
+        """Return the IDs of the nodes that each host replaces."""
         node_ids: dict[str, list[str]] = {}
         for node_id, host in self.hosts.items():
             node_ids.setdefault(host, []).append(node_id)
@@ -150,7 +150,7 @@ class Succession:
         return lines
 
     def targets(self, point: Point, copies: t.Sequence[Copy], node_ids: t.Mapping[str, str]) -> list[RestoreTarget]:
-        """Send copies to the hosts that replace their nodes. Raises Refused if one has none.
+        """Assign copies to the hosts that replace their nodes. Raises Refused if a node has no host.
 
         `node_ids` has the ID that each host has or will have in the swarm, where that is known.
         """
@@ -172,7 +172,7 @@ class Succession:
         ]
 
     def image_hosts(self, images: t.Iterable[SavedImage]) -> list[tuple[str, SavedImage]]:
-        """Each image for the hosts that replace the nodes that had it; for all hosts if none does."""
+        """Pair each image with the hosts that replace the nodes that had it, or with all hosts if none does."""
         answering = [host for host, info in self.infos.items() if not info.is_silent]
         pairs = []
         for image in images:

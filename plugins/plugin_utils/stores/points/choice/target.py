@@ -34,7 +34,7 @@ class RestoreTarget:
 
 
 def name_on(point: Point, copy: Copy, node_id: str, hostname: str, service_ids: t.Mapping[str, str]) -> str:
-    """The name that a volume has on another node: a template may have put the node, or the service's ID, into it."""
+    """Return the name that a volume has on another node: a template may have put the node, or the service's ID, into it."""
     source = copy.source
     for use in copy.uses:
         former = point.services[use.service].id

@@ -48,7 +48,7 @@ def covers(contents: Contents, copy: Copy) -> bool:
 
 @functools.cache
 def excludes_of(contents: Contents) -> t.Mapping[str, t.AbstractSet[str]]:
-    """The patterns of each lineage that has any."""
+    """Return the exclude patterns of each lineage that has any."""
     found: dict[str, set[str]] = {}
     for item in contents:
         if item.startswith(_EXCLUDED):
@@ -58,13 +58,13 @@ def excludes_of(contents: Contents) -> t.Mapping[str, t.AbstractSet[str]]:
 
 
 def other_contents(point: Point) -> dict[str, str]:
-    """The names of a point's archive and images."""
+    """Return the names of a point's archive and images."""
     images = [IMAGE + name for image in point.images for name in image.services]
     return {item: describe(item, {}) for item in ([ARCHIVE, *images] if point.archive else images)}
 
 
 def describe(item: str, names: t.Mapping[str, str]) -> str:
-    """An entry of the contents in words, given the names of lineages."""
+    """Put an entry of the contents into words, given the names of lineages."""
     if item.startswith(IMAGE):
         return f"the image of {item.removeprefix(IMAGE)}"
     if item.startswith(OPTIONAL_LINEAGE):

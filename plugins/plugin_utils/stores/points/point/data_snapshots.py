@@ -22,7 +22,7 @@ SEAL_TAG = "quorate-swarm-seal"
 
 
 def store_of(snapshot: t.Mapping[str, t.Any]) -> str:
-    """The store of an entry of restic snapshots, as the listing of a whole repository records it."""
+    """Return the store of an entry of restic snapshots, as the listing of a whole repository records it."""
     return str(snapshot.get("store", SHARED_STORE))
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Add to a review what no backup has recorded in it: the points of earlier releases, and verifications. Pure."""
+"""Update the list of copies that retention must keep, from recovery points that predate that list and from verification results. Pure."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _LEFT = re.compile(r"Task (\S+?)(?:\.\w+)? has left its ")
 
 
 def review_of(points: t.Iterable[Point]) -> Review:
-    """The review after these points of one swarm, newest first. Reading stops at the first whole review."""
+    """Build the current review from the points of one swarm, newest first. Reading stops at the first complete review."""
     later = []
     review = Review()
     for point in points:
@@ -40,7 +40,7 @@ def review_of(points: t.Iterable[Point]) -> Review:
 
 
 def joined_review(point: Point, before: Review) -> Review | None:
-    """The review of a point in a secondary repository, whose review so far is `before`.
+    """Merge the review of a point with `before`, the review of the secondary repository into which it is copied.
 
     The main repository may be new, or may have lost points. So the secondary retains its own kept copies, and compares the
     point with its own last copies.
@@ -56,7 +56,7 @@ def joined_review(point: Point, before: Review) -> Review | None:
 
 
 def with_known_crashes(point: Point, before: Review) -> Point:
-    """Mark the files of a dumped service whose crash a secondary repository knows of, and a new main repository does not."""
+    """Mark a copy of files as suspect if a secondary repository knows that its dumped service has crashed, and a new main one does not."""
     if not point.review:
         return point
     baselines = dict(point.review.data)
@@ -76,7 +76,7 @@ def with_known_crashes(point: Point, before: Review) -> Point:
 
 
 def _converted(review: Review) -> Review:
-    """A stored review in the current version. Release 1.3.0 drops unknown fields but passes the version on."""
+    """Convert a stored review to the current version. Release 1.3.0 drops unknown fields but passes the version on."""
     if review.version == 1:
         return Review({lineage: _from_version_1(baseline) for lineage, baseline in review.data.items()})
     baselines = dict(review.data)
@@ -87,13 +87,13 @@ def _converted(review: Review) -> Review:
 
 
 def _from_version_2(old: CopyBaseline, days: int) -> CopyBaseline:
-    """Fix the dates that release 1.3.0 has printed, which it derived from the days of the review."""
+    """Add the expiry dates that release 1.3.0 has printed, which it derived from the days of the review."""
     dated = [dataclasses.replace(kept, until=kept.since and date_after(kept.since, days)) for kept in old.kept]
     return dataclasses.replace(old, kept=dated, last_loss=max(kept.since for kept in dated))
 
 
 def _from_version_1(old: CopyBaseline) -> CopyBaseline:
-    """Release 1.2.0 protected the copy `good` while the newer copies were small, or of a failing service."""
+    """Convert a baseline of release 1.2.0, which protected the copy `good` while the newer ones were small, or of a failing service."""
     is_failing = old.flaw is Flaw.STAND_IN
     kept = []
     if old.good and old.last:
@@ -155,7 +155,7 @@ def with_verifications(review: Review, results: t.Iterable[tuple[str, int, Verif
 
 
 def _keeping_checked(baseline: CopyBaseline) -> CopyBaseline:
-    """After a failed verification, make the last copy that has passed a kept copy. Each failure renews it."""
+    """Keep the last copy that has passed verification if a later one has failed. Each failure renews it."""
     checked = baseline.checked
     if not checked or checked.point >= baseline.failing_since:
         return baseline

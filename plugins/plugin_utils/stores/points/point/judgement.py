@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Say whether a copy is good. Restores, retention and listings all ask here. Pure."""
+"""Decide whether a copy is good or suspect, for restores, retention and listings. Pure."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Judgement:
     damaged: t.Mapping[str, t.Collection[str]] = dataclasses.field(default_factory=dict)
 
     def doubts(self, point: Point) -> dict[str, Doubt]:
-        """Why copies of a stored point are suspect, by lineage. All other copies are good, even in an incomplete point."""
+        """Return why copies of a stored point are suspect, by lineage. All other copies are good, even in an incomplete point."""
         found = {}
         for stored in point.copies:
             if own_doubt := self._own_doubt(point, stored):
@@ -57,7 +57,7 @@ class Judgement:
         return snapshot in self.damaged.get(point_id, ())
 
     def hindsight(self, point_id: str) -> frozenset[tuple[str, Flaw]]:
-        """What has become known of a point since it was stored.
+        """Return the flaws that were found in a point after it was stored.
 
         Points with the same tag `contents` and the same hindsight have the same flaws, so one manifest stands for all.
         """
@@ -75,7 +75,7 @@ def marked(copy: Copy, doubt: Doubt | None) -> Copy:
 
 
 def _without_companions(point: Point, review: Review) -> set[str]:
-    """The lineages of the files of those tasks whose other files the backup selected and failed to store."""
+    """Return the lineages of the copies whose task has other selected data that the backup failed to store."""
     if point.is_complete or not point.ledger:
         return set()
     stored = {copy.lineage for copy in point.copies}
@@ -90,7 +90,7 @@ def _without_companions(point: Point, review: Review) -> set[str]:
 
 
 def copied_together(point: Point) -> list[list[Copy]]:
-    """The copies of a point, grouped by the dump or the pause that made them."""
+    """Group the copies of a point by the dump or the pause that made them."""
     ties = [_ties(copy) for copy in point.copies]
     groups = []
     for positions in linked(ties):

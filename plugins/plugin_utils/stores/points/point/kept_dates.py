@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Give kept copies their last day, and carry it from one review to another. A printed date is a promise. Pure."""
+"""Set the expiry dates of kept copies, and carry them from one review to another. A printed date never moves back. Pure."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ _MOST_DAYS = 10**6
 
 
 def date_after(point_id: str, days: int) -> str:
-    """The date in UTC, some days after a point."""
+    """Return the date in UTC, some days after a point."""
     return moment_text(moment(created_of(point_id)) + min(days, _MOST_DAYS) * 86400)[:10]
 
 
 def with_expiry(review: Review, now: str, days: int) -> Review:
-    """Start the days of new kept copies at the point `now`, and release those whose last day has passed."""
+    """Start the retention period of new kept copies at the point `now`, and release those that have expired."""
     baselines = dict(review.data)
     for lineage, baseline in review.data.items():
         if baseline.kept:
@@ -44,7 +44,7 @@ def _remaining(baseline: CopyBaseline, now: str, days: int) -> list[KeptCopy]:
 
 
 def _prolongation(baseline: CopyBaseline, kept: KeptCopy) -> str:
-    """A clause on what keeps a copy beyond its date; empty if nothing does."""
+    """Say why a copy is kept beyond its expiry date; empty if it is not."""
     if baseline.is_failing and kept.writers is not WriterState.FAILING:
         return "its service is failing"
     if baseline.checked and baseline.checked.point == kept.point < baseline.failing_since:
@@ -53,7 +53,7 @@ def _prolongation(baseline: CopyBaseline, kept: KeptCopy) -> str:
 
 
 def expiry_of(baseline: CopyBaseline, kept: KeptCopy) -> str:
-    """For how long a copy is kept, as a phrase."""
+    """Say for how long a copy is kept."""
     if not kept.until:
         return "until a date that the next backup sets"
     cause = _prolongation(baseline, kept)
@@ -81,7 +81,7 @@ def with_kept_of(review: Review, other: Review) -> Review:
 
 
 def later_dates(review: Review, other: Review, stored: t.Container[str]) -> Review:
-    """The kept copies in the `stored` points to which another review gives a later date than this one, or the only date."""
+    """Return the kept copies in the `stored` points for which the other review has a later expiry date, or the only one."""
     baselines = {}
     for lineage, theirs in other.data.items():
         dates = {kept.point: kept.until for kept in review.of(lineage).kept}

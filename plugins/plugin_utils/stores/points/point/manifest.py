@@ -158,7 +158,7 @@ class SavedImage:
         return bool(self.optional_node_ids) and set(self.node_ids) <= set(self.optional_node_ids)
 
     def as_on(self, node_id: str) -> SavedImage:
-        """The image as it was saved for one node, which decides whether it is optional there."""
+        """Return the image as it was saved for one node, which decides whether it is optional there."""
         return dataclasses.replace(self, node_ids=[node_id]) if node_id in self.optional_node_ids else self
 
     def matches(self, reference: str) -> bool:
@@ -345,7 +345,7 @@ class CopyBaseline:
         return next((identifier for identifier in self.failed if identifier >= self.cleared), "")
 
     def with_checked(self, copy: CheckedCopy | None) -> CopyBaseline:
-        """Note that a copy has passed its check command, unless a newer one has."""
+        """Record that a copy has passed its check command, unless a newer one has."""
         is_newer = copy and (not self.checked or self.checked.point < copy.point)
         return dataclasses.replace(self, checked=copy) if is_newer else self
 
@@ -478,7 +478,7 @@ class Point:
 
     @property
     def caveats(self) -> list[str]:
-        """Notes on what is unknown about the point's copies."""
+        """Warnings about the dumps of release 1.0.0, which may be incomplete."""
         found = []
         for copy in self.copies:
             if copy.method != "dump" or copy.is_proven:
@@ -510,7 +510,7 @@ class Point:
         return {image.id: image for image in reversed(self.images)}
 
     def images_like(self, image: SavedImage) -> list[SavedImage]:
-        """The saved images with the ID of this one, or one of its digests, in the order of the manifest."""
+        """Return the saved images with the ID of this one, or one of its digests, in the order of the manifest."""
         places = {place for name in (image.id, *(image.digests or ())) for place in self._image_places.get(name, ())}
         return [self.images[place] for place in sorted(places)]
 
@@ -573,7 +573,7 @@ class Point:
         return next((node.hostname for node in self.nodes if node.id == node_id), node_id)
 
     def names_of(self, snapshots: t.Container[str]) -> list[str]:
-        """The copies and images that are in these snapshots, in words."""
+        """Return the copies and images that are in these snapshots, in words."""
         copies = [self.describe(copy) for copy in self.copies if copy.snapshot in snapshots]
         return copies + [
             f"the image of {', '.join(image.services)}" for image in self.images if image.snapshot in snapshots
@@ -585,7 +585,7 @@ class Point:
 
 
 def skipped_subject(line: str) -> str:
-    """The beginning `DATA on HOSTNAME` of an entry of Point.skipped."""
+    """Return the beginning `DATA on HOSTNAME` of an entry of Point.skipped."""
     data, on, rest = line.partition(" on ")
     return data + on + rest.partition(" ")[0].rstrip(":")
 
@@ -598,7 +598,7 @@ def with_typed_node(line: str) -> str:
 
 
 def lineage_id(*origin: object) -> str:
-    """The lineage that data with this origin starts."""
+    """Derive the ID of a new lineage from the origin of its data."""
     return hashlib.sha256("\0".join(map(str, origin)).encode(errors="replace")).hexdigest()[:24]
 
 
@@ -615,42 +615,42 @@ def _completed(point: Point) -> Point:
 
 
 def point_id(created: str) -> str:
-    """The ID of a point, such as `20260131T020304Z`, by the time at which its backup began."""
+    """Derive the ID of a point, such as `20260131T020304Z`, from the time at which its backup began."""
     return re.sub("[-:]", "", created)
 
 
 def created_of(identifier: str) -> str:
-    """The inverse of point_id(); empty for any other text."""
+    """Return the time in the ID of a point; empty for any other text."""
     match = re.fullmatch(r"(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z", identifier)
     return "{}-{}-{}T{}:{}:{}Z".format(*match.groups()) if match else ""
 
 
 def days_between(earlier: str, later: str) -> float:
-    """The days between two point IDs."""
+    """Return the days between two point IDs."""
     return (moment(created_of(later)) - moment(created_of(earlier))) / 86400
 
 
 def tags_of(cluster_id: str, identifier: str) -> list[str]:
-    """The restic tags that all snapshots of a point have."""
+    """Return the restic tags that all snapshots of a point have."""
     return [f"swarm={cluster_id}", f"point={identifier}"]
 
 
 def tag_value(snapshot: t.Mapping[str, t.Any], name: str) -> str:
-    """The value of a tag NAME=VALUE in an entry of restic snapshots; empty without one."""
+    """Return the value of a tag NAME=VALUE in an entry of restic snapshots; empty without one."""
     return next((tag.partition("=")[2] for tag in snapshot.get("tags") or () if tag.startswith(f"{name}=")), "")
 
 
 def with_tags(snapshots: t.Iterable[dict[str, t.Any]], *tags: str) -> list[dict[str, t.Any]]:
-    """The entries of restic snapshots that have all these tags."""
+    """Return the entries of restic snapshots that have all these tags."""
     return [snapshot for snapshot in snapshots if set(tags).issubset(snapshot.get("tags") or ())]
 
 
 def serial_of(snapshot: t.Mapping[str, t.Any]) -> int:
-    """The number of a record's snapshot. Records are numbered, because the clocks of controllers may differ."""
+    """Return the number of a record's snapshot. Records are numbered, because the clocks of controllers may differ."""
     text = tag_value(snapshot, "serial")
     return int(text) if text.isdecimal() else 0
 
 
 def excluding(patterns: t.Sequence[str]) -> str:
-    """A suffix for the description of a copy that lists its exclude patterns; empty without patterns."""
+    """Return a suffix for the description of a copy that lists its exclude patterns; empty without patterns."""
     return f", excluding {', '.join(patterns)}" if patterns else ""

@@ -22,7 +22,7 @@ class Note:
     store: str = SHARED_STORE
 
     def days_from(self, time: str) -> float:
-        """The absolute distance in days, so that a note dated in the future also counts as old."""
+        """Return the absolute distance in days, so that a note dated in the future also counts as old."""
         return abs(moment(time) - moment(created_of(self.run))) / 86400
 
 
@@ -57,5 +57,5 @@ class Notes:
         return notes
 
     def undo_ids(self, cluster_ids: t.Collection[str]) -> list[str]:
-        """The undo IDs of these swarms or, if none is given, of all swarms."""
+        """Return the undo IDs of these swarms or, if none is given, of all swarms."""
         return sorted({note.run for note in self.undo if not cluster_ids or note.cluster_id in cluster_ids})

@@ -33,7 +33,7 @@ class JudgedPoint:
         self.images = [image for image in point.images if not judgement.is_damaged(point.id, image.snapshot)]
 
     def penalty(self, lineage: str, emptied: t.Container[str]) -> int:
-        """How undesirable a copy is; 0 if it is usable. Of the `emptied` lineages, the user wants a copy with content."""
+        """Rate how flawed a copy is; 0 if it is usable. An empty copy of an `emptied` lineage counts as flawed."""
         if doubt := self.doubts.get(lineage):
             return _PENALTIES[doubt.flaw]
         has_content = any(copy.size for copy in self.groups[lineage] if copy.lineage in emptied)
@@ -43,7 +43,7 @@ class JudgedPoint:
 def best_points(
     points: t.Sequence[JudgedPoint], lineages: t.Container[str], emptied: t.Container[str]
 ) -> dict[str, JudgedPoint]:
-    """By lineage, the newest of the points with its least flawed copy. `points` are sorted newest first."""
+    """Return by lineage the newest point with the least flawed copy. `points` are sorted newest first."""
     best: dict[str, JudgedPoint] = {}
     for point in points:
         for lineage in filter(lineages.__contains__, point.copies):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The readiness of a swarm, as results and statistics have it. Field names are public."""
+"""Which services would return after the loss of all hosts, as results and statistics have it. Field names are public."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep the copies from before a possible loss. This is a guess, so it never chooses what is restored. Pure."""
+"""Decide which copies retention keeps because data may have been lost after them. This guess never chooses what is restored. Pure."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _RECOVERY_HOURS = 20
 
 
 def reviewed(before: Review, point: Point) -> Review:
-    """The review after a point whose suspect copies are marked. Its new kept copies have no date yet."""
+    """Update a review with a new point whose suspect copies are marked. Its new kept copies have no date yet."""
     baselines = dict(before.data)
     for copy in point.copies:
         if copy.is_optional or copy.flaw in (Flaw.IN_TRANSIT, Flaw.SUBSTITUTE):  # its size says nothing of a loss
@@ -53,7 +53,7 @@ def reviewed(before: Review, point: Point) -> Review:
 
 
 def _without_new_copy(baseline: CopyBaseline, now: str, *, is_replaced: bool) -> CopyBaseline:
-    """Keep the last copy of data that a substitute has replaced. If a last copy follows a crash, renew the one before."""
+    """Update the baseline of data that the point lacks: keep its last copy if a substitute has replaced it, or renew the copy from before a crash."""
     last = baseline.good
     if last and last.size and is_replaced:
         new = KeptCopy(last.point, last.size, _REPLACED, writers=last.writers, is_precaution=True)
@@ -69,7 +69,7 @@ def _newest_without_crash(copies: list[KeptCopy]) -> list[KeptCopy]:
 
 
 def _with_renewed(baseline: CopyBaseline, renewed: list[KeptCopy], now: str) -> CopyBaseline:
-    """Start the days of these kept copies again."""
+    """Restart the retention period of these kept copies."""
     kept = [dataclasses.replace(copy, renewed=now) if copy in renewed else copy for copy in baseline.kept]
     return dataclasses.replace(baseline, kept=kept)
 
@@ -107,7 +107,7 @@ def _begins_to_fail(baseline: CopyBaseline, copy: Copy) -> bool:
 
 
 def _crashed_writers(baseline: CopyBaseline, copy: Copy) -> list[str]:
-    """The services of which a task has failed since the last backup."""
+    """Return the services of which a task has failed since the last backup."""
     crashed = []
     for name, trouble in copy.troubles.items():
         known = baseline.troubles.get(name, WriterTrouble()).failed_tasks
@@ -117,7 +117,7 @@ def _crashed_writers(baseline: CopyBaseline, copy: Copy) -> list[str]:
 
 
 def _precaution(baseline: CopyBaseline, copy: Copy) -> str:
-    """A clause on an event that is usually harmless, but may hide a broken database; empty if there is none."""
+    """Name an event that is usually harmless, but may hide a broken database; empty if there is none."""
     if baseline.has_dump and copy.method != "dump" and not copy.flaw:
         return _NOT_DUMPED
     is_new = any(not baseline.was_failing(name) for name in _crashed_writers(baseline, copy))
@@ -125,7 +125,7 @@ def _precaution(baseline: CopyBaseline, copy: Copy) -> str:
 
 
 def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_good: bool) -> CopyBaseline:
-    """Keep a copy, or renew one that can stand for it. This never drops a kept copy."""
+    """Add a kept copy, or renew an earlier one that serves as well. This never drops a kept copy."""
     kept = {copy.point: copy for copy in baseline.kept}
     usable = [copy for copy in baseline.kept if not copy.is_removed and copy.point not in baseline.failed]
     # The new one may be broken already.
@@ -179,7 +179,7 @@ def _can_stand_for(last: KeptCopy, new: KeptCopy, now: str) -> bool:
 
 
 def loss_between(earlier: CopySize, later: CopySize) -> str:
-    """A clause on the loss of half of the bytes or files; empty if there is none."""
+    """Describe the loss of at least half of the bytes or files between two copies; empty if there is none."""
     if not set(later.excludes) <= set(earlier.excludes):  # retention keeps the fuller copy anyway
         return ""
     is_comparable = bool(earlier.dump_format) == bool(later.dump_format) or not later.size

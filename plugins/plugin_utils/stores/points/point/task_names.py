@@ -11,5 +11,5 @@ from .manifest import Use
 
 
 def task_names(uses: t.Iterable[Use]) -> list[str]:
-    """The tasks of these uses, as SERVICE.SLOT."""
+    """Return the tasks of these uses, as SERVICE.SLOT."""
     return sorted({f"{use.service}.{slot}" for use in uses for slot in use.slots})

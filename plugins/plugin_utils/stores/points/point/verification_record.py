@@ -86,7 +86,7 @@ class VerificationRecord:
         return VerificationRecord(self.cluster_id, [entries[key] for key in sorted(entries)])
 
     def applicable(self, foreign: t.Iterable[Verified]) -> list[Verified]:
-        """The results from another repository that also hold here: rejections, and the passes that follow one.
+        """Return the results from another repository that also hold here: rejections, and the passes that follow one.
 
         Any other failure may lie with the storage of one repository, so it is neither taken over nor replaced.
         """

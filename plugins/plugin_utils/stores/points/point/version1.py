@@ -15,13 +15,13 @@ _SKIPPED = re.compile(r"(volume|bind mount) (.+?) on (\S+)(?: \((.+?)\))?: (.+)"
 
 
 def _skipped(point: Point) -> t.Iterator[tuple[LocalData, str, str, str]]:
-    """The data, its host name, its users and the reason of each line."""
+    """Yield the data, its host name, its users and the reason of each line."""
     for match in filter(None, map(_SKIPPED.fullmatch, point.skipped)):
         yield LocalData(match[1], match[2]), match[3], match[4] or "", match[5]
 
 
 def unselected(point: Point) -> set[tuple[LocalData, str]]:
-    """The data that was in use and not selected, each with the host name of its node."""
+    """Return the data that was in use and not selected, each with the host name of its node."""
     return {
         (data, hostname)
         for data, hostname, dummy, reason in _skipped(point)
@@ -30,7 +30,7 @@ def unselected(point: Point) -> set[tuple[LocalData, str]]:
 
 
 def bind_sources(point: Point) -> list[BindSource]:
-    """The sources of the bind mounts that the point has skipped."""
+    """Return the sources of the bind mounts that the point has skipped."""
     node_ids = {node.hostname: node.id for node in point.nodes}
     sources = []
     for data, hostname, users, dummy in _skipped(point):

@@ -12,7 +12,7 @@ from ..point.manifest import Point
 
 
 def engine_dependencies(point: Point, service: str) -> set[str]:
-    """The dependencies of a service on the engines of the nodes on which it may run."""
+    """Return the dependencies of a service on the engines of the nodes on which it may run."""
     use = (point.engine_uses or {}).get(service)
     if use is None:
         return set()

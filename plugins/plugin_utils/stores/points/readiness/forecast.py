@@ -29,7 +29,7 @@ _OTHER_SCHEDULE_DAYS = 8
 
 
 def forecast(chosen: ChosenPoint) -> Readiness:
-    """`chosen` is what `latest` restores."""
+    """Predict which services would return on blank hosts. `chosen` is what `latest` restores."""
     point = chosen.point
     if point.needs is None or point.needs.version != VERSION:
         problem = f"another release has made recovery point {point.id}, so only the next backup will tell"
@@ -43,7 +43,7 @@ def forecast(chosen: ChosenPoint) -> Readiness:
 def _with_provider(
     service: ServiceReadiness, point: Point, all_services: t.Mapping[str, ServiceReadiness]
 ) -> ServiceReadiness:
-    """An image from a registry in the swarm returns only if that registry does."""
+    """Mark a service as not returning if its image is in a registry of the swarm that will not return."""
     provider = all_services.get(image_outlook(point, service.name).provider)
     if provider is None or provider.outcome != WILL_NOT_RETURN:
         return service
@@ -54,7 +54,7 @@ def _with_provider(
 
 
 def _plan_for_blank_hosts(chosen: ChosenPoint) -> DataPlan:
-    """Each node gets a host that is named by its ID. Like a new controller, the play has no settings. Raises Refused."""
+    """Plan a restore without any settings, on one blank host for each node, named by its ID. Raises Refused."""
     nodes = chosen.point.nodes
     infos = {node.id: {"state": "inactive", "node": {"hostname": node.hostname}, "engine": {}} for node in nodes}
     play = Play(list(infos), {}, {}, {"info": infos}, {})
@@ -129,7 +129,7 @@ class _BlankRestore:
         )
 
     def _copy_for(self, service: str, need: DataNeed) -> Copy | None:
-        """The copy of that very place, of the same mount on another node, or of a directory around it."""
+        """Find the copy for some data: that of the same place, of the same mount on another node, or of a directory around it."""
         found = [self._by_place.get((need.node_id, need.data))]
         found += [self._by_mount.get((service, need.template, slot)) for slot in need.slots if slot]
         if not any(need.slots):

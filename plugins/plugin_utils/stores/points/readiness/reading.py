@@ -28,7 +28,7 @@ def read_readiness(
     judgement: Judgement | None = None,
     just_verified: t.Iterable[Verified] = (),
 ) -> Readiness:
-    """The readiness of the swarm with these points, newest first.
+    """Forecast which services a restore from these points would bring back. `listed` is sorted newest first.
 
     If a failure among `just_verified` could not be recorded, a restore would still take that copy.
     """

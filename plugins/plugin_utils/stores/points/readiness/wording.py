@@ -16,7 +16,7 @@ from ..point.readiness import RETURNS_OLDER, WILL_NOT_RETURN, Readiness, Recover
 
 
 def headline(readiness: Readiness, now: float | None) -> str:
-    """Without `now`, the line does not change with time."""
+    """Summarize in one line which services would return. Without `now`, it omits the age of the data."""
     if readiness.problem:
         return say.text(t"It is not known which services would return: {readiness.problem}")
     if not readiness.working:
@@ -62,7 +62,7 @@ def gap_remedy(service: ServiceReadiness, gap: RecoveryGap) -> str:
 
 
 def service_lines(readiness: Readiness, now: float) -> t.Iterator[str]:
-    """The lines for -v."""
+    """Yield a line on each service, for -v."""
     for service in readiness.services:
         parts = [service.outcome if service.was_working else f"was not running, and {service.outcome}"]
         if service.data_time:

@@ -28,7 +28,7 @@ _POINTS = "swarm_data_points"
 def point_lines(
     play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy], *, changes_services: bool = True, has_title: bool = False
 ) -> list[str]:
-    """Name the point, what it lacks, those of these copies that are older or suspect, and the other points.
+    """Return the plan's lines on the chosen point, on what it lacks, on older or suspect copies, and on the other points.
 
     Without `has_title`, the line with the point's ID is a detail, because the caller names the point itself.
     """
@@ -123,7 +123,7 @@ def _untested_warnings(point: Point, copies: t.Iterable[Copy]) -> t.Iterator[str
 
 
 def older_data(point: Point, copy: Copy) -> dict[str, str]:
-    """If a copy is older than its point, a sentence for each of its services, by name."""
+    """Return a warning for each service of a copy that is older than its point, by the service's name."""
     sentences = {}
     for name in sorted({use.service for use in copy.uses}) if "" < copy.point < point.id else ():
         change = "It is not known whether its spec or secrets changed since"
@@ -137,7 +137,7 @@ def older_data(point: Point, copy: Copy) -> dict[str, str]:
 
 
 def changed_services(point: Point, copies: t.Iterable[Copy], live: t.Mapping[str, ServiceDataInfo]) -> list[str]:
-    """A warning for each service in `live` that has changed since one of these copies of its data was made."""
+    """Return a warning for each service in `live` that has changed since one of these copies of its data was made."""
     warnings = {}
     for copy in copies:
         for name in sorted({use.service for use in copy.uses}.intersection(live)):
@@ -150,7 +150,7 @@ def changed_services(point: Point, copies: t.Iterable[Copy], live: t.Mapping[str
 
 
 def _change_since(point: Point, copy: Copy, name: str, service: ServiceDataInfo) -> str:
-    """How a service differs from that of a copy, as a clause. Of another point, only the revision is known."""
+    """Say how a service has changed since a copy was made. For a copy from another point, only the revision is known."""
     if not copy.point and point.services[name].image != service.image:
         return f"its image was {point.services[name].image}, and is now {service.image}"
     then = (copy.revisions if copy.point else point.revisions).get(name)
@@ -195,7 +195,7 @@ def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.
 
 
 def kept_copy_offers(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> dict[str, list[str]]:
-    """By service, what to try if it does not run on these copies: the newest kept copy from before each of them."""
+    """Return by service the advice for a failure on these copies: to restore the newest kept copy from before each."""
     point = dataclasses.replace(chosen.point, copies=list(copies))
     offers = collections.defaultdict(list)
     for group in copied_together(point):
@@ -212,7 +212,7 @@ def kept_copy_offers(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) 
 
 
 def _earlier_kept(chosen: ChosenPoint, copy: Copy) -> list[KeptCopy]:
-    """The kept copies of the same data that are older than this copy, and are still in the repository."""
+    """Return the kept copies of the same data that are older than this copy, and are still in the repository."""
     stored = {listed.id for listed in chosen.points}
     baseline = (chosen.point.review or Review()).of(copy.lineage)
     return [kept for kept in baseline.kept if kept.point in stored and kept.point < (copy.point or chosen.point.id)]
@@ -224,12 +224,12 @@ def _describe_kept(play: Play, point: Point, copy: Copy, kept: KeptCopy) -> str:
 
 
 def _may_need_precautions(baseline: CopyBaseline) -> bool:
-    """Whether a precaution may be the only sound copy: the data fails verification, or a loss has followed a crash."""
+    """Whether a copy that is kept as a precaution may be the only good one: the data fails verification, or a loss has followed a crash."""
     return bool(baseline.failing_since) or any(kept.writers is not WriterState.WELL for kept in baseline.losses)
 
 
 def _command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.Sequence[Copy]) -> str:
-    """How to take other copies. It repeats the user's earlier choices, because the last -e replaces the others."""
+    """Say how to take copies from other points. It repeats the user's earlier choices, because the last -e replaces the others."""
     named = {**play.shared.swarm_data_points, **points}
     if play.options.get("confirmed"):
         return say.text(t"afterwards run: {_restore_command(play, point, named, restored)}")

@@ -29,7 +29,7 @@ class RouteStep:
 
 
 class HostRoutes:
-    """The routes that accompany the targets of a restore."""
+    """The symbolic links and directories that lead to the targets of a restore."""
 
     def __init__(self, targets: t.Iterable[RestoreTarget]) -> None:
         self._targets = list(targets)

@@ -22,7 +22,7 @@ class ImageOutlook:
 
 
 def image_outlook(point: Point, service: str) -> ImageOutlook:
-    """The outlook for a service of a composed point. The cost does not depend on the number of services."""
+    """Predict how a service of a composed point gets its image. The cost does not depend on the number of services."""
     origin = point.image_origins.get(service)
     if origin is None or _is_loadable(point, service, origin):
         return ImageOutlook()

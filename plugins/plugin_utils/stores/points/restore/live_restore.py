@@ -130,7 +130,7 @@ class LiveRestore:
         return {(node_id, volume.name): volume.path for node_id, facts in nodes for volume in facts.volumes}
 
     def _path_of(self, data: LocalData, node_id: str) -> str:
-        """The path of a bind mount, or of a volume's content. Empty for a volume that the node lacks."""
+        """Return the path of a bind mount, or of a volume's content. Empty for a volume that the node lacks."""
         return self._volume_paths.get((node_id, data.source), "") if data.kind == "volume" else data.source
 
     @functools.cached_property
@@ -151,7 +151,7 @@ class LiveRestore:
         return self.network.add(copy, {node.id: self._data_on(copy, node) for node in nodes}, homes)
 
     def _current_homes(self, service: Service) -> list[tuple[int, str]]:
-        """The slots of a service, each with the ID of the node where it belongs; empty if that is unknown."""
+        """Return the slots of a service, each with the ID of the node where it belongs; empty if that is unknown."""
         if recorded := recorded_slots(service.spec):
             return sorted(recorded.items())
         homes = [(replica.slot, replica.node_id) for replica in service.facts.replicas]
@@ -202,7 +202,7 @@ class LiveRestore:
         )
 
     def _node_for(self, copy: Copy) -> Node:
-        """The node that the user names; else where a task uses the volume now; else the node that had it."""
+        """Choose the node for a copy: the one that the user names, else where a task uses the volume now, else the one that had it."""
         successor = self._successor(copy)
         if copy.node_id in self._succession.given and successor is None:
             host = self._succession.hosts[copy.node_id]
@@ -240,7 +240,7 @@ class LiveRestore:
         return node is not None and any(self._mounts(service, slot, node, data) for data in here)
 
     def _tasks_on(self, target: RestoreTarget, planned: t.Mapping[str, t.Sequence[str]]) -> t.Iterator[str]:
-        """The replicas that will start on a target, as SERVICE.SLOT. They may have swapped nodes since the backup."""
+        """Yield the replicas that will start on a target, as SERVICE.SLOT. They may have swapped nodes since the backup."""
         node = self._node_of[target.host]
         for service in self._swarm.mounts.near(target.data, node):
             for slot, node_id in enumerate(planned.get(service.facts.id, ()), 1):
@@ -266,7 +266,7 @@ class LiveRestore:
         return dataclasses.replace(step, activity=treatment.activity) if step else None
 
     def unused_targets(self) -> list[RestoreTarget]:
-        """The local targets that no task will mount."""
+        """Return the local targets that no task will mount."""
         local = (target for target in self.targets if not (target.remote or target.tasks))
         return [target for target in local if not self._is_used_on(target.copy, self._node_of[target.host])]
 
@@ -315,7 +315,7 @@ class LiveRestore:
         raise Refused(ATTEMPTED, "; ".join(f"job {name} is running on that data" for name in names), remedy)
 
     def _can_start(self, service: Service, treatment: Treatment) -> bool:
-        """False for a broken service that only shares the data, and for which no node qualifies.
+        """Whether a service is restarted. One that is broken, only shares the data and fits no node is not.
 
         It cannot access the data.
         """
@@ -367,7 +367,7 @@ class LiveRestore:
         return ServiceStep(service.facts.id, nodes, constraints, former_nodes, replicas_of(spec))
 
     def _moves(self, service: Service, homes: t.Mapping[int, str]) -> dict[int, str]:
-        """The slots that follow their data: those whose copy goes to a node on which no task would use it."""
+        """Return the new node of each slot that moves with its data, because no task on that node would use the copy."""
         moves = {}
         for target in self._targets_near[service.name]:
             node = self._node_of[target.host]
@@ -394,7 +394,7 @@ class LiveRestore:
         return service.name in owners and is_mounted and not self._gets_data(service, slot, node_id)
 
     def _own_spec(self, service: Service) -> tuple[Json, list[str] | None]:
-        """The spec as the user wrote it, and its constraints if they have to name the nodes that replace lost ones."""
+        """Return the user's own spec, and its new constraints if they must name the nodes that replace lost ones."""
         spec = original_spec(service.spec, keep=TASK_COUNT_OVERRIDES)
         carried = with_current_nodes(spec, self._successors)[0]
         # An exclusion of the lost node must not become one of its replacement.
@@ -418,7 +418,7 @@ class LiveRestore:
         return NodeMap(hostnames, list(self._swarm.nodes.values()), renamed)
 
     def _moved_to(self, node_id: str) -> Node | None:
-        """The node that the user has named as the replacement for a node of the recovery point."""
+        """Return the node that the user has named as the replacement for a node of the recovery point."""
         return self._node_of.get(self._succession.hosts[node_id]) if node_id in self._succession.given else None
 
     def _require_same_numbers(self, service: Service, homes: t.Collection[int]) -> None:
@@ -430,7 +430,7 @@ class LiveRestore:
             raise Refused(ATTEMPTED, cause, t"Add the missing slots first, on a manager: {command}")
 
     def _checked_home(self, service: Service, spec: Json, slot: int, node_id: str, former_id: str) -> str:
-        """Refuse a slot that cannot start on its node, or would start without some of its data."""
+        """Return the node on which a slot starts again. Raises Refused if it cannot start there, or would lack some of its data."""
         policy = self._swarm.workloads.policy
         task = f"{service.name}.{slot}"
         node = self._usable(node_id)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What restore and replay plan in addition when they are given a recovery point or a map of nodes. Pure."""
+"""Plan and report the data that restore and replay bring back from a recovery point. Pure."""
 
 from __future__ import annotations
 
@@ -153,7 +153,7 @@ class DataPlan:
             self.lines.append(say.warning(f"{problem}. {', '.join(names)} cannot start until you supply that image"))
 
     def unstartable_services(self, play: Play) -> list[str]:
-        """The services that lack their image, or by the dry run the source of a bind mount."""
+        """Return the services that lack their image, or for which the dry run found the source of a bind mount missing."""
         names = set(self.without_image)
         for host, steps in self.hosts.items():
             checked = play.outcome("data_checked", DataRestoreResult, host).value or DataRestoreResult()
@@ -239,12 +239,12 @@ class DataPlan:
             steps.aliased += routes.data_on(host, step)
 
     def sources(self, host: str, kind: str) -> list[str]:
-        """The volumes, or the bind mounts, that a host will have."""
+        """Return the volumes, or the bind mounts, that a host will have."""
         snapshots = self.hosts[host].snapshots if host in self.hosts else []
         return [data.source for snapshot in snapshots for data in snapshot.data if data.kind == kind]
 
     def added_to(self, host: str, storage: HostStorage) -> HostStorage:
-        """What a host will have once the data is restored."""
+        """Return the storage that a host will have once the data is restored."""
         volumes = sorted({*storage.volumes, *self.sources(host, "volume")})
         return dataclasses.replace(
             storage,
@@ -254,7 +254,7 @@ class DataPlan:
         )
 
     def checked(self, play: Play, operation: str = "restore") -> Plan:
-        """The plan's lines and obstacles, from the dry run of roles/swarm/tasks/data/check.yml."""
+        """Return the plan's lines and failures, from the dry run of roles/swarm/tasks/data/check.yml."""
         found = restoring.describe(play, "data_checked", self.hosts, is_done=False)
         kept = self.kept(play, "data_checked", is_done=False)
         problems = [*self.refusals, *found.problems, *kept.problems]
@@ -289,7 +289,7 @@ class DataPlan:
         return kept
 
     def _other_hosts(self, places: t.Collection[tuple[str, LocalData]]) -> list[str]:
-        """The hosts that have data with the name of some kept data, and do not keep it."""
+        """Return the hosts that have data with the name of some kept data, and do not keep it."""
         others = []
         for host, steps in self.hosts.items():
             if any(str(data) in steps.points and (host, data) not in places for dummy, data in places):
@@ -297,7 +297,7 @@ class DataPlan:
         return others
 
     def _kept_places(self, play: Play, name: str) -> dict[tuple[str, Severity, str], list[tuple[str, LocalData]]]:
-        """The kept data with its hosts, by reason, severity and recovery point."""
+        """Return the kept data with its hosts, by reason, severity and recovery point."""
         results: list[tuple[str, RestoredData]] = []
         for host in self.hosts:
             result = play.outcome(name, DataRestoreResult, host).value or DataRestoreResult()
@@ -321,7 +321,7 @@ class DataPlan:
         return places
 
     def outcome(self, play: Play) -> DataRestored:
-        """What restored() has found. If there was nothing to restore, the dry run says what was kept.
+        """Return the result of restored(), or the data that the dry run has kept if there was nothing to restore.
 
         For a service that has its data and does not run, it offers a kept copy.
         """
@@ -335,7 +335,7 @@ class DataPlan:
         return bool(self.refusals) or (bool(self.hosts) and restoring.has_work(play, "data_checked"))
 
     def restored(self, play: Play, operation: str = "restore") -> DataRestored:
-        """The outcome of roles/swarm/tasks/data/restore.yml."""
+        """Return the outcome of roles/swarm/tasks/data/restore.yml."""
         found = restoring.describe(play, "data_restored", self.hosts, is_done=True)
         if found.failures:
             found.failures.append("No task was started. Run the same command again: what was restored stays.")
@@ -375,7 +375,7 @@ def _dependent_services(point: Point, succession: Succession) -> t.Iterator[str]
 
 
 def _with_choices(play: Play, chosen: ChosenPoint, targets: t.Sequence[RestoreTarget]) -> list[RestoreTarget]:
-    """Let each host prove the content that it has, and tell it what the user wants done with any other."""
+    """Add to each target the user's choice for other content at its destination, and whether that may lack a lineage record."""
     point = chosen.point
     prescribed = set(chosen.prescribed)
     choice = ContentChoice(play)
@@ -400,13 +400,13 @@ def _with_choices(play: Play, chosen: ChosenPoint, targets: t.Sequence[RestoreTa
 
 
 def _declaration_lines(point: Point) -> list[str]:
-    """Plan lines about the storage declarations of the point, which Settings.get() adds to the variables."""
+    """Return a line on the storage declarations of the point, which Settings.get() adds to the variables."""
     declared = [f"swarm_{name}={','.join(own)}" for name, own in dataclasses.asdict(point.declarations).items() if own]
     return [f"The recovery point adds to this run: {'; '.join(declared)}"] if declared else []
 
 
 def chosen_point(play: Play) -> ChosenPoint | None:
-    """The recovery point that the run has read, if any. Raises Refused if an archive is named too."""
+    """Return the recovery point that the run has read, if any. Raises Refused if an archive is named too."""
     chosen = play.outcome("point", ChosenPoint).value
     if chosen and play.shared.swarm_archive not in ("", "latest"):
         cause = "swarm_archive is set too, but a recovery point has its own archive"

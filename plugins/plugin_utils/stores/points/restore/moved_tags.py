@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the services whose image tag names another image than at their backup, and the way back. Pure."""
+"""Find the services whose image tag names another image than at their backup, and say how to get the former one. Pure."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ class MovedTags:
                 self._dump_images.setdefault(name, []).append(image)
 
     def find(self, name: str, *, gets_data: bool = False) -> t.Iterator[MovedTag]:
-        """The changes on the nodes of a service that is failing, or whose data is restored. Others are mere updates."""
+        """Yield each node on which the service's tag names another image than at the backup. Check only services that fail or get data."""
         service = self._swarm.services.get(name)
         if service is None or not (gets_data or _is_failing(service)):
             return
@@ -99,7 +99,7 @@ class MovedTags:
 
 
 def older_dump_warnings(point: Point, copies: t.Iterable[Copy]) -> t.Iterator[str]:
-    """Name the dumps that were made before the tag of their service moved to the image that blank hosts will get."""
+    """Warn of each dump that was made with an older image than the one that its service will get on blank hosts."""
     for copy in copies:
         name = dumping_service(point, copy)
         origin = point.image_origins.get(name)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide through which node a copy returns to network storage, and who must not use that storage meanwhile. Pure."""
+"""Choose the node that restores a copy to network storage, and find the services that must stop meanwhile. Pure."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class NetworkRestore:
         return target
 
     def require_same_kind(self, target: RestoreTarget) -> None:
-        """Refuse to put the local data of one node in the place of storage that all nodes use."""
+        """Refuse to restore a copy of local data over network storage."""
         node_id = next(key for key in self._swarm.facts if self._swarm.hosts[key] == target.host)
         if not target.remote and self._swarm.remote_of(node_id, target.data):
             cause = f"the copy is of local data, but on {target.host} that name is network storage"

@@ -25,7 +25,7 @@ from .live_restore import ServiceStep
 
 
 class OptionalTargets:
-    """The targets that a restore has besides the `ordinary` ones. `node_ids` is as for Succession.targets().
+    """The destinations of the optional copies, which avoid the `ordinary` targets. `node_ids` is as for Succession.targets().
 
     Attributes:
         lines: Plan lines about the copies that are left out.
@@ -69,7 +69,7 @@ class OptionalTargets:
     def in_running_swarm(
         self, swarm: SwarmData, named: t.Sequence[Selector], steps: t.Iterable[ServiceStep]
     ) -> list[RestoreTarget]:
-        """The files of the named services, for the nodes of their tasks that are not known to have them."""
+        """Return targets for the optional copies of the named services, on the nodes of their tasks that may lack them."""
         starts = {step.id: step.nodes for step in steps}
         omitted = self._succession.given - self._succession.hosts.keys()
         pairs = []
@@ -109,14 +109,14 @@ class OptionalTargets:
         return [chosen[place] for place in sorted(chosen)]
 
     def _rank(self, copy: Copy, host: str) -> tuple[bool, bool, bool, str]:
-        """A host gets the file of its own node, else the one that the user prefers, else the newest."""
+        """Rank a copy for a host: that of its own node comes first, then the one that the user prefers, then the newest."""
         is_own = self._succession.hosts.get(copy.node_id) == host
         is_namesake = self._point.hostname(copy.node_id) == self._succession.infos[host].hostname
         return is_own, self._choice.prefers(copy), is_namesake, copy.created
 
 
 def has_only_optional(selector: Selector, point: Point, swarm: SwarmData) -> bool:
-    """Whether optional copies are all there is to restore. They do not make up for data that the point lacks."""
+    """Whether the selected services have optional copies, and neither another copy nor local data."""
     services = (service for service in swarm.services.values() if selector.selects_service(service.names))
     has_data = has_copies(selector, point) or any(
         local_data(service.spec, swarm.workloads.policy) for service in services

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Let the user choose between the backup and content that a host has in its place. Pure."""
+"""Let the user choose between the backup and other content that a host has at its destination. Pure."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class _Exactness(enum.IntEnum):
 
 @dataclasses.dataclass(frozen=True)
 class UndecidedData:
-    """Other content for which the user has not chosen, or whose containers keep the chosen backup out."""
+    """Data that is not restored over other content, because the user has not chosen, or because containers use it."""
 
     host: str
     data: LocalData
@@ -84,7 +84,7 @@ class ContentChoice:
     def option_for(
         self, point: Point, data: t.Sequence[LocalData], services: t.Iterable[str], *, is_prescribed: bool = False
     ) -> str:
-        """The value of other_content for a snapshot. The more exact entry wins. Raises Refused if neither is.
+        """Return the value of other_content for a snapshot. The more exact entry wins. Raises Refused if both are equally exact.
 
         Args:
             is_prescribed: Whether swarm_data_points has chosen the snapshot.
@@ -118,7 +118,7 @@ class ContentChoice:
         return any(selector.text == data.selector for selector in self._selectors[_TAKE])
 
     def offers(self, undecided: t.Sequence[UndecidedData], operation: str, cluster_id: str) -> list[str]:
-        """The commands that finish a restore or replay from a point of this swarm, one for each choice."""
+        """Return the advice and the commands that finish a restore or replay, one for each choice."""
         if not undecided:
             return []
         entries = list(dict.fromkeys(found.data.selector for found in undecided))
@@ -139,7 +139,7 @@ class ContentChoice:
         return lines
 
     def _command(self, variable: str, entries: t.Iterable[str], operation: str) -> str:
-        """Only a plan that awaits its confirmation offers a confirmed command."""
+        """Say how to repeat the run with these entries added to a variable. Only an unconfirmed plan offers a confirmed command."""
         play = self._play
         variables: dict[str, object] = {
             variable: [*(selector.text for selector in self._selectors[variable]), *entries]

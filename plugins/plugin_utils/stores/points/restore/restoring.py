@@ -55,7 +55,7 @@ def image_step(point: Point, image: SavedImage) -> ImageStep:
 
 
 def _variants(point: Point, image: SavedImage) -> list[ImageVariant]:
-    """The saved images of other architectures with the same ID or digest."""
+    """Return the saved images of other architectures with the same ID or digest."""
     return [
         ImageVariant(other.architecture, other.snapshot, other.size)
         for other in point.images_like(image)
@@ -145,7 +145,7 @@ def host_steps(
 
 
 def _image_steps(point: Point, images: t.Iterable[SavedImage]) -> list[ImageStep]:
-    """One step for each image ID. The first image gets a shared tag, so those that are named by digest come last."""
+    """Merge images into one step for each ID. The first image gets a shared tag, so those that are named by digest come last."""
 
     def is_pinned(image: SavedImage) -> bool:
         return all(origin and "@" in origin.reference for origin in map(point.image_origins.get, image.services))
@@ -182,12 +182,12 @@ def _with_current_marked(targets: t.Sequence[RestoreTarget]) -> list[RestoreTarg
 
 
 def _mounts_of_tasks(copy: Copy) -> set[tuple[str, str]]:
-    """Each task that used a copy, with the source of its mount."""
+    """Return each task that used a copy, with the source of its mount."""
     return {(task, use.template) for use in copy.uses for task in task_names([use])}
 
 
 def dumping_service(point: Point, copy: Copy) -> str:
-    """The name of the service that has made a dump; empty for any other copy."""
+    """Return the name of the service that has made a dump; empty for any other copy."""
     uses = [use for use in copy.uses if use.slots] or copy.uses  # none has slots if the task had left its data
     writers = (use.service for use in uses if not use.read_only and copy.method == "dump")
     return next((name for name in writers if has_restore_command(point.services[name])), "")
@@ -196,7 +196,7 @@ def dumping_service(point: Point, copy: Copy) -> str:
 def snapshot_step(
     play: Play, point: Point, targets: t.Sequence[RestoreTarget], environments: Environments | None = None
 ) -> SnapshotStep:
-    """The step for all targets of one snapshot. Raises Refused for a dump that cannot be restored correctly."""
+    """Return the step for all targets of one snapshot. Raises Refused for a dump that cannot be restored correctly."""
     first = targets[0].copy
     name = dumping_service(point, first)
     data = [_volume_step(target, name) for target in targets]
@@ -213,7 +213,7 @@ def snapshot_step(
 
 
 def _volume_step(target: RestoreTarget, dumped_by: str) -> VolumeStep:
-    """`dumped_by` is the name of the service that has made the dump; empty for any other copy."""
+    """Build the options for one volume or path. `dumped_by` names the service that has made the dump; empty for any other copy."""
     copy = target.copy
     return VolumeStep(
         kind=copy.kind,
@@ -243,7 +243,7 @@ def _volume_step(target: RestoreTarget, dumped_by: str) -> VolumeStep:
 
 
 def saved_image(point: Point, service: str, copy: Copy) -> SavedImage | None:
-    """The saved image of a service, preferably the version of a copy's node. A dump gets only the one that has made it."""
+    """Return the saved image of a service, preferably the version of a copy's node. A dump gets only the one that has made it."""
     images = (image for image in point.images_of.get(service, ()) if image.id in copy.image_ids or not copy.image_ids)
     return max(
         images,
@@ -253,7 +253,7 @@ def saved_image(point: Point, service: str, copy: Copy) -> SavedImage | None:
 
 
 def image_of(point: Point, service: str, copy: Copy) -> str:
-    """The image that restores and checks a copy. A saved one goes by its ID, because its tag may have moved."""
+    """Return the image that restores and checks a copy. A saved one is named by its ID, because its tag may have moved."""
     saved = saved_image(point, service, copy)
     return saved.id if saved else point.services[service].image
 
@@ -284,7 +284,7 @@ class HostReports(Plan):
 
 
 def is_carried_out(play: Play) -> bool:
-    """Whether the run goes on after its plan, so that nobody reads the plan to decide."""
+    """Whether the run is confirmed and not in check mode, so that it goes on after its plan."""
     return bool(play.options.get("confirmed")) and not play.check
 
 
@@ -316,7 +316,7 @@ def add_result(
     is_done: bool,
     is_brief: bool = False,
 ) -> None:
-    """Add what a host has reported. With `is_brief`, its ordinary rows of a long plan are counted in one."""
+    """Add a host's result to the reports. With `is_brief`, one row counts the ordinary rows of a long plan."""
     reports.lines += _table_lines(host, steps, result, is_done=is_done, is_brief=is_brief)
     reports.problems += [say.text(t"{host}: {problem}") for problem in result.failed_images.values()]
     reports.lines += [say.warning(t"{host}: {problem}") for problem in result.skipped_images.values()]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which services do not run on their restored data, and what the user can try then. Pure."""
+"""Find the services that do not run on their restored data, and say what the user can try. Pure."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ def describe_container(point: Point, node_id: str, container: StandaloneContaine
 
 
 def recreation_lines(point: Point, succession: Succession) -> t.Iterator[str]:
-    """A warning for each container that is not running on the host that replaces its node."""
+    """Warn of each standalone container that is not running on the host that replaces its node."""
     for node_id, containers in point.standalone.items():
         info = succession.infos.get(succession.hosts.get(node_id, ""))
         running = info.facts.storage.containers if info and info.facts.storage else ()

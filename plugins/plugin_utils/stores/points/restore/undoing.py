@@ -25,7 +25,7 @@ GIVE_UP = (
 
 
 def parse_undo(given: str) -> str:
-    """The ID in restore_data_undo; empty if none is given. Raises Refused."""
+    """Parse the ID in restore_data_undo; empty if none is given. Raises Refused."""
     identifier = unquoted(given).upper()
     if identifier and not created_of(identifier):
         remedy = "Use the ID that the restore in place has printed. The report of each backup repeats it"
@@ -36,7 +36,7 @@ def parse_undo(given: str) -> str:
 def undo_lines(
     data: t.Iterable[RestoredData | StagedData], untouched: t.Mapping[str, t.Sequence[str]] | None = None
 ) -> list[str]:
-    """Report lines that say how to undo the restore.
+    """Return the lines that say how to undo the restore.
 
     Empty if none of this data was stored for an undo. Each attempt of an interrupted restore has its own ID.
     `untouched` has, by the data's selector, the nodes of the recovery point whose copy has overwritten nothing.
@@ -56,7 +56,7 @@ def undo_lines(
 
 
 def in_place_request(data: t.Iterable[str], undo: str) -> Json:
-    """The values of restore_data and restore_data_undo, as recorded in the label of a stopped service."""
+    """Return the values of restore_data and restore_data_undo, as recorded in the label of a stopped service."""
     return {"data": list(data), "undo": undo}
 
 
@@ -66,13 +66,13 @@ def _recorded_request(spec: Json) -> Json:
 
 
 def options_to_finish(spec: Json) -> str:
-    """The options of the restore in place or the undo that has stopped a service; empty if none has."""
+    """Return the options of the restore in place or the undo that has stopped a service; empty if none has."""
     request = _recorded_request(spec)
     return say.options(_variables(request)) if request else ""
 
 
 def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
-    """Warnings for a run that takes over these services from another undo."""
+    """Warn if this run takes over these services from another, unfinished undo."""
     others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
     commands = (say.command(t"{say.playbook('restore_data')} {options}") for options in sorted(others))
     return [say.warning(t"this run gives up an unfinished undo. For the data of that undo: {run}") for run in commands]

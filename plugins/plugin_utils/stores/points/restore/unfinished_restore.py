@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How far an unfinished restore_data has come, and on which data its services start if it is cancelled. Pure."""
+"""Find how far an unfinished restore_data has come, and on which data its services start if it is cancelled. Pure."""
 
 from __future__ import annotations
 
@@ -26,19 +26,19 @@ ATTEMPTED = "cancel the restore"
 
 
 def stopped_services(swarm: SwarmData) -> list[Service]:
-    """The services that a restore has stopped. Those of the recorded move are left to that move."""
+    """Return the services that a restore has stopped. Those of the recorded move are left to that move."""
     move = unfinished_move(swarm.swarm.view)
     others = ("", move.id if move else "")
     return [service for service in swarm.services.values() if restored_point(service.spec) not in others]
 
 
 def recorded_homes(service: Service) -> list[tuple[int, str]]:
-    """The slots of a stopped service, each with the ID of the node on which the restore would start it."""
+    """Return the slots of a stopped service, each with the ID of the node on which the restore would start it."""
     return sorted(recorded_slots(dict(service.spec)).items()) or [(0, key) for key in excluded_nodes(service.spec)]
 
 
 def places_to_search(swarm: SwarmData, paths: t.Iterable[str]) -> dict[str, list[Json]]:
-    """For each host, what a restore may have staged apart from the volumes that exist: the mounts of services, and paths."""
+    """Return by host the mounts of services and these paths, where a restore may have staged data outside the existing volumes."""
     found: dict[str, list[Json]] = {}
     for node_id in swarm.facts:
         places: dict[LocalData, Json] = {LocalData("bind mount", path): {} for path in paths}
@@ -111,7 +111,7 @@ class UnfinishedRestores:
         return False
 
     def mixed_with_other_point(self, point: str) -> list[str]:
-        """The names of the services whose data is partly that of another recovery point."""
+        """Return the names of the services whose data is partly that of another recovery point."""
         others = (restore for other, restore in self._restores.items() if other != point and restore.is_mixed)
         return [service.name for restore in others for service in restore.services]
 
@@ -120,7 +120,7 @@ class UnfinishedRestores:
         return {LocalData(data.kind, data.source) for data in staged if data.network and data.progress == "moving"}
 
     def to_revert(self) -> list[tuple[str, StagedData]]:
-        """The data that gets its previous content back unless it was overwritten, with the ID of its node."""
+        """Return the half restored data, with the ID of its node. It gets its previous content back, unless it was overwritten."""
         mixed: set[tuple[str, StagedData]] = set()
         for restore in self._restores.values():
             if restore.is_mixed:
@@ -133,7 +133,7 @@ class UnfinishedRestores:
         return reverted
 
     def data_lines(self, *, is_done: bool = False) -> list[str]:
-        """What becomes of the data on each host."""
+        """Say what a cancellation does to the data on each host."""
         reverted = self.to_revert()
         lines = []
         for key, own in self._staged.items():
@@ -155,7 +155,7 @@ class UnfinishedRestores:
         return lines
 
     def running_on_mixture(self) -> list[str]:
-        """The names of the services that a deployment has started on partly restored data."""
+        """Return the names of the services that a deployment has started on partly restored data."""
         found = []
         for service in self._swarm.services.values():
             if restored_point(service.spec):
@@ -172,7 +172,7 @@ class UnfinishedRestores:
         return found
 
     def restarts(self) -> t.Iterator[tuple[Service, ServiceStep, str]]:
-        """How each stopped service starts again, with the line for the plan. Raises Refused."""
+        """Yield each stopped service with the step that starts it again, and its line for the plan. Raises Refused."""
         for restore in self._restores.values():
             for service in restore.services:
                 for dummy, key in recorded_homes(service):
@@ -221,7 +221,7 @@ class UnfinishedRestores:
         return service, step, line
 
     def _lacking(self, service: Service, slot: int, node: Node) -> t.Iterator[str]:
-        """The local data of a slot that a node did not have before the restore."""
+        """Yield the local data of a slot that a node did not have before the restore."""
         volumes = {volume.name for volume in self._swarm.facts[node.id].volumes}
         volumes -= {data.source for data in self._staged[node.id] if data.is_awaited}
         begun = (staged for staged in self._staged[node.id] if staged.progress in ("moving", "moved"))

@@ -38,6 +38,7 @@ tested_by(
 no_remedy("a warning of a plan", UNDOING, "gives up an unfinished undo")
 no_remedy("what was attempted", UNDOING, "use restore_data_undo")
 no_remedy("what was attempted", HISTORY, "in swarm_data_points")
+no_remedy("finds commands in stored text", "plugin_utils/stores/points/point/manifest.py", "ansible-playbook", " -e ")
 
 
 def back_up(user, content="first queue", *, days_ago=1):

@@ -22,7 +22,7 @@ from ...stores.points.restore.restoring import dumping_service, image_step, save
 from .options import RestoreFilesOptions
 
 CONTROLLER = "localhost"
-_HOST_OPTION = say.options({"restore_files_host": "HOST"})
+_ADD_HOST = "add " + say.options({"restore_files_host": "HOST"})
 #: Leaves room for the suffixes in a file name of 255 bytes.
 _LONGEST_NAME = 200
 
@@ -48,14 +48,14 @@ def extract_step(play: Play, point: Point, copy: Copy) -> ExtractStep:
     node_ids = {node.id for node in point.nodes if node.host == host}
     is_controller = host == CONTROLLER and not node_ids
     if is_controller and options.as_volume:
-        raise Refused(attempted, "a volume needs a Docker host", t"Name a node: add {_HOST_OPTION}")
+        raise Refused(attempted, "a volume needs a Docker host", t"Name a node: {_ADD_HOST}")
     name = _name(point, copy)
     images: list[ImageStep] = []
     if options.raw_dump:
         snapshot = _raw_dump(copy, attempted)
         name += ".dump"
     elif copy.method == "dump" and is_controller:
-        remedy = t"To get the dump itself, add {say.options({'restore_files_raw_dump': 'true'})}. To build the files on a node, add {_HOST_OPTION}"
+        remedy = t"To get the dump itself, add {say.options({'restore_files_raw_dump': 'true'})}. To build the files on a node, {_ADD_HOST}"
         raise Refused(attempted, "it is a dump, and only a Docker host can build its files", remedy)
     else:
         snapshot, images = _files(play, point, copy)
@@ -70,7 +70,7 @@ def _host(play: Play, point: Point, copy: Copy, attempted: str) -> str:
     former = next((node.host or node.hostname for node in point.nodes if node.id == copy.node_id), copy.node_id)
     (host,) = matching([play.options_for(RestoreFilesOptions).host.strip() or former], known)
     if host not in known:
-        remedy = t"Name a host of the inventory, or localhost for the controller: add {_HOST_OPTION}"
+        remedy = t"Name a host of the inventory, or localhost for the controller: {_ADD_HOST}"
         raise Refused(attempted, f"the inventory has no host {host}", remedy)
     return host
 

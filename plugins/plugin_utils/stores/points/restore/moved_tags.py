@@ -46,8 +46,8 @@ class MovedTag:
         if self.local_name:
             text += "run"
         else:
-            load = say.playbook("restore_data", {"restore_data": f"image/{self.service}"})
-            text += say.text(t"load the former one: {load}. Then run")
+            variables = {"restore_data": f"image/{self.service}"}
+            text += say.text(t"load the former one: {say.playbook('restore_data', variables)}. Then run")
         return say.text(t"{text} on {self.host}: {command}. A pull moves the tag again, so deploy a fixed version too")
 
 

@@ -50,8 +50,9 @@ def undo_lines(
         variables = _variables(in_place_request(names, min(item.undo for item in stored)))
         if nodes:
             variables["restore_data_nodes"] = dict.fromkeys(nodes, "none")
-        command = say.playbook("restore_data", variables)
-        lines.append(say.text(t"The previous data is in the repository. To get it back: {command}"))
+        lines.append(
+            "The previous data is in the repository. To get it back: " + say.playbook("restore_data", variables)
+        )
     return lines
 
 
@@ -73,9 +74,13 @@ def options_to_finish(spec: Json) -> str:
 
 def abandoned_undos(specs: t.Iterable[Json], undo: str) -> list[str]:
     """Warn if this run takes over these services from another, unfinished undo."""
-    others = {options_to_finish(spec) for spec in specs if _recorded_request(spec).get("undo") not in (None, "", undo)}
-    commands = (say.command(t"{say.playbook('restore_data')} {options}") for options in sorted(others))
-    return [say.warning(t"this run gives up an unfinished undo. For the data of that undo: {run}") for run in commands]
+    requests = (request for request in map(_recorded_request, specs) if request.get("undo") not in (None, "", undo))
+    lines = {
+        "this run gives up an unfinished undo. For the data of that undo: "
+        + say.playbook("restore_data", _variables(request))
+        for request in requests
+    }
+    return list(map(say.warning, sorted(lines)))
 
 
 def _variables(request: Json) -> dict[str, object]:

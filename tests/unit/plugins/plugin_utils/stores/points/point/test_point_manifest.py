@@ -5,12 +5,16 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.names import Names
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point import manifest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.contents import contents_of, digest_of
@@ -84,3 +88,26 @@ def test_a_snapshot_that_the_repository_does_not_list_once_makes_a_point_incompl
     found = catalog.with_full_ids(point, {"volumes": ["a@w1-full", "c@w1-one", "c@w1-two"]})
     assert found.snapshots == {"a@w1-full"}
     assert found.failures == [f"The repository does not list the snapshot of volume {name} of w1." for name in "bc"]
+
+
+def test_the_commands_in_a_stored_failure_get_the_inventory_of_this_run():
+    text = "Run: {0}restore_data -e restore_data=volume/a.b. Or: {0}health. Or: ansible-playbook -i old quorate.swarm.health"
+    point = dataclasses.replace(point_of(), failures=[text.format("ansible-playbook quorate.swarm.")])
+    commands = mock.Mock(playbook=lambda name: f"ansible-playbook -i new quorate.swarm.{name}")
+    (failure,) = point.printed_failures
+    assert failure == point.failures[0]
+    assert render(failure, RenderContext(commands=commands)) == text.format("ansible-playbook -i new quorate.swarm.")
+
+
+@pytest.mark.parametrize(
+    ("stored", "printed"),
+    [
+        ("volume db on db (db): not selected", "volume db on w1 (db): not selected"),
+        ("bind mount /db on db: no recovery point has it", "bind mount /db on w1: no recovery point has it"),
+        ("the image of db: it depends on db", "the image of db: it depends on db"),
+    ],
+)
+def test_only_the_node_of_skipped_data_gets_its_inventory_name(stored, printed):
+    names = Names()
+    names.learn_hosts([("db", "w1")])
+    assert render(manifest.with_typed_node(stored), RenderContext(names=names)) == printed

@@ -170,6 +170,11 @@ def error_from_answer(*, attempted: str, status: int, message: str) -> SwarmErro
     )
 
 
+def error_text(error: Exception) -> str:
+    """Return the message of a SwarmError, and any other error as a quotation."""
+    return str(error) if isinstance(error, SwarmError) else say.quoted(error)
+
+
 def failure(error: SwarmError) -> dict[str, t.Any]:
     """Return the result of a task that failed with this error."""
     return {"failed": True, "msg": str(error), "error": error.kind, "error_details": error.details}

@@ -161,7 +161,7 @@ swarms:
   returned: with V(status)
   type: dict
 copies:
-  description: For each repository, its C(place), C(is_created), the IDs C(copied) and C(removed), C(lines) and C(problems).
+  description: For each repository, its C(place), C(is_created), the IDs C(copied) and C(removed), C(lines), C(sheet_line) and C(problems).
   returned: with V(copy)
   type: list
   elements: dict

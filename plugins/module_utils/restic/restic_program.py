@@ -172,7 +172,7 @@ def _timed_out(
     if status == -signal.SIGKILL:
         remedy += ". restic had to be killed; to remove any lock that it has left, run: " + say.command("restic unlock")
     cause = say.text("{}: {}", limit.problem, text[-800:]) if text else limit.problem
-    return CopyFailed(f"run restic {verb}", cause, remedy, timed_out=True)
+    return CopyFailed(f"run restic {verb}", cause, remedy, program="restic", timed_out=True)
 
 
 def failure(
@@ -183,7 +183,7 @@ def failure(
     shown = say.quoted(masked(stderr, environment or {}))
     low = text.lower()
     if "already locked" in low or status == 11:
-        return RepositoryInUse(f"run restic {verb}", shown)
+        return RepositoryInUse(f"run restic {verb}", shown, program="restic")
     is_absent = says_no_repository(status, text)
     remedy = "Correct it, and run again"
     if status == -signal.SIGKILL:
@@ -211,7 +211,7 @@ def failure(
     kind = NoRepository if is_absent else FilesVanished if has_vanished else ResticFailed
     ending = f"it was killed by signal {-status}" if status < 0 else f"it exited with status {status}"
     cause = say.text("{}: {}", ending, shown[-800:]) if shown else ending
-    error = kind(f"run restic {verb}", cause, remedy, status=status)
+    error = kind(f"run restic {verb}", cause, remedy, program="restic", status=status)
     error.messages = text
     return error
 
@@ -227,7 +227,7 @@ def _not_started(verb: str, error: OSError) -> SwarmError:
         remedy = "Install restic on this host, or run quorate.swarm.prepare"
     else:
         remedy = "Check that the restic on PATH is executable, and built for this host"
-    return CopyFailed(f"run restic {verb}", say.quoted(error), remedy)
+    return CopyFailed(f"run restic {verb}", say.quoted(error), remedy, program="restic")
 
 
 def parse_reply(verb: str, reply: bytes | str, shape: t.Any) -> t.Any:
@@ -460,7 +460,8 @@ class ResticProgram:
 
     def _raise_lasting_error(self, verb: str, stderr: str) -> None:
         if lasting := denied_file(stderr, self._directories) or rejected_access(stderr):
-            raise CopyFailed(f"run restic {verb}", _cause_of(lasting, self._environment), lasting.remedy)
+            cause = _cause_of(lasting, self._environment)
+            raise CopyFailed(f"run restic {verb}", cause, lasting.remedy, program="restic")
 
     def _start(
         self, command: t.Sequence[str], source: t.IO[bytes] | None, stderr: t.IO[bytes], directory: Path | None

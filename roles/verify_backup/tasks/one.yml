@@ -37,14 +37,18 @@
         __verify_backup_found:
           results: >-
             {{ __verify_backup_found.results
-               + [{'item': __swarm_fetched, 'archives': __verify_backup_checked.archives}] }}
+               + [{'item': __swarm_fetched, 'archives': __verify_backup_checked.archives,
+                   'outlines': __verify_backup_checked.outlines | default({})}] }}
   rescue:
     - name: Record the failure
       ansible.builtin.set_fact:
         __verify_backup_found:
           results: >-
             {{ __verify_backup_found.results
-               + [{'item': __swarm_fetched, 'failed': true, 'msg': ansible_failed_result.msg}] }}
+               + [{'item': __swarm_fetched, 'failed': true, 'msg': ansible_failed_result.msg,
+                   'error': ansible_failed_result.error | default(''),
+                   'error_details': ansible_failed_result.error_details | default({}),
+                   'outlines': ansible_failed_result.outlines | default({})}] }}
   always:
     - name: Remove the temporary copy
       ansible.builtin.include_role:

@@ -203,12 +203,13 @@ def the_archives_are_selected(user, words):
     assert "/var/backups" in newest_sources(user)
 
 
-@remedy(SELECTION, "or not needed. Name it in swarm_data_select")
+@remedy(SELECTION, "declared as shared or not needed")
 def a_volume_that_is_declared_as_not_needed_is_named(user, words):
     with_data(user)
     user.inventory["swarm_disposable_volumes"] = ["queue-1"]
     back_up(user, 1)
-    assert any(words in line for line in manifests(user)[-1]["skipped"])  # -v and check mode print these
+    advice = f"{words}. Name it in swarm_data_select"
+    assert any(advice in line for line in manifests(user)[-1]["skipped"])  # -v and check mode print these
     assert not back_up(user, swarm_data_select=["all", "queue-1"]).failed and "queue-1" in newest_sources(user)
 
 

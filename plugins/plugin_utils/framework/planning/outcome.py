@@ -47,6 +47,7 @@ class Outcome[T]:
         self.changed = bool(registered.get("changed"))
         self.message = message_of(registered)
         self.error: str = registered.get("error") or ""  #: the kind of a SwarmError, such as "refused"
+        self.error_details: t.Mapping[str, t.Any] = registered.get("error_details") or {}
 
     @property
     def succeeded(self) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import counted, size_text
 from ...framework.planning.lines import Row, detail, with_brief
 from ...stores.points.point.manifest import Copy, Point, excluding
@@ -49,7 +50,7 @@ def image_plan_lines(point: NewPoint) -> t.Iterator[str]:
 
 
 def copy_lines(point: Point, is_unpaused: t.Callable[[Copy], bool]) -> list[str]:
-    """A line for each copy. One with a remark, such as SUSPECT, always has its own row in the brief report."""
+    """Return a line for each copy. One with a remark, such as SUSPECT, always has its own row in the brief report."""
     lines = []
     by_node = collections.defaultdict(list)
     for copy in point.copies:
@@ -70,7 +71,7 @@ def copy_lines(point: Point, is_unpaused: t.Callable[[Copy], bool]) -> list[str]
 
 
 def _row(node: str, data: str, size: str, method: str) -> Row:
-    return {"NODE": node, "DATA": data, "SIZE": size, "METHOD": method}
+    return {"NODE": say.node(node), "DATA": data, "SIZE": size, "METHOD": method}
 
 
 def _shared_row(node: str, copies: t.Sequence[Copy], is_unpaused: t.Callable[[Copy], bool]) -> Row:
@@ -87,7 +88,7 @@ def _shared_row(node: str, copies: t.Sequence[Copy], is_unpaused: t.Callable[[Co
 
 
 def copy_line(point: Point, copy: Copy, *, is_unpaused: bool = False) -> str:
-    return f"{point.describe(copy)}: {size_text(copy.size)}, {_method(point, copy, is_unpaused)}"
+    return say.text(t"{point.describe(copy)}: {size_text(copy.size)}, {_method(point, copy, is_unpaused)}")
 
 
 def _method(point: Point, copy: Copy, is_unpaused: bool) -> str:
@@ -106,5 +107,5 @@ def _remarks(point: Point, copy: Copy) -> str:
     elif point.is_stale(copy):
         line += "; STALE: it is not the current data of any task"
     if copy.suspect:
-        line += f"; SUSPECT: {copy.suspect}"
+        line += say.text(t"; SUSPECT: {copy.suspect}")
     return line

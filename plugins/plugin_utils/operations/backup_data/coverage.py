@@ -15,7 +15,7 @@ from ...stores.points.sources.selection import DataSelection
 def with_coverage(
     ledger: Ledger, earlier: Ledger, selection: DataSelection, comparison: LedgerComparison, now: str, days: int
 ) -> Ledger:
-    """Complete the ledger of the point `now`.
+    """Add the coverage of each entry to the ledger of the point `now`.
 
     A backup with other variables may be a single, narrow one. It proves nothing, so the data gets `days` to return.
     """

@@ -20,7 +20,7 @@ EMPTY_BACKUP = "empty_backup"
 
 
 def empty_backup_notes(selection: DataSelection, point: Point) -> t.Iterator[str]:
-    """One text for each such service that the user has not accepted."""
+    """Yield a warning for each service whose backup seems empty, unless the user has accepted it."""
     accepted = AcceptedFindings(point.declarations.accepted_findings)
     notes = {**_services_without_files(selection, point), **_providers_without_storage(selection, point)}
     for name, note in sorted(notes.items()):

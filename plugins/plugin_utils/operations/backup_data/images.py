@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.data.containers.image_archive import UNSAVABLE_IMAGE
 from ....module_utils.listing import size_text
 from ....module_utils.parsing.image_reference import ImageReference
@@ -36,7 +37,7 @@ class WantedImages:
         return [image for image in self.images.values() if image.node_ids[0] == node_id]
 
     def without_room(self, free: int, stored: t.Iterable[SavedImage]) -> dict[str, str]:
-        """A warning for each optional image to leave out, by ID. New ones get half of the free bytes, smallest first."""
+        """Return a warning for each optional image to leave out, by ID. New ones get half of the free bytes, smallest first."""
         stored_ids = {image.id for image in stored}
         new_images = [image for image in self.images.values() if image.is_optional and image.id not in stored_ids]
         room = free // 2
@@ -61,7 +62,7 @@ class _ImageUse:
 
 
 def wanted_images(selection: DataSelection, selectors: t.Sequence[Selector]) -> WantedImages:
-    """The images that are selected, that make dumps, or that no registry is known to have. `image: false` wins.
+    """Choose the images that are selected, that make dumps, or that no registry is known to have. `image: false` wins.
 
     A dump needs only the version that makes it. The others are saved in every version that a node has.
     """
@@ -87,10 +88,11 @@ def wanted_images(selection: DataSelection, selectors: t.Sequence[Selector]) -> 
             if not versions:
                 wanted.failures.append(f"Could not save image {service.facts.image} of service {name}: no node has it.")
         elif lacking := sorted(swarm.nodes[node_id].hostname for node_id in dumping[name].difference(versions)):
-            wanted.notes.append(
-                f"image {service.facts.image} is not saved from {', '.join(lacking)}, whose engine does not list it, "
-                f"and the dump of service {name} cannot be restored without it. {UNSAVABLE_IMAGE}"
+            note = say.text(
+                t"image {service.facts.image} is not saved from {say.nodes(lacking)}, whose engine does not list it, "
+                t"and the dump of service {name} cannot be restored without it. {UNSAVABLE_IMAGE}"
             )
+            wanted.notes.append(note)
         elif with_database[name]:
             wanted.undumped.add(name)
         wanted.origins[name] = dataclasses.replace(origin, saving="requested") if required else origin
@@ -142,7 +144,7 @@ def _image_for(uses: t.Sequence[_ImageUse], selection: DataSelection, selected: 
 
 
 def _dumping_nodes(selection: DataSelection) -> dict[str, set[str]]:
-    """The IDs of the nodes on which each service is dumped, by its name."""
+    """Return the IDs of the nodes on which each service is dumped, by its name."""
     services = {
         replica.task: name for name, service in selection.swarm.services.items() for replica in service.facts.replicas
     }
@@ -155,7 +157,7 @@ def _dumping_nodes(selection: DataSelection) -> dict[str, set[str]]:
 
 
 def _database_nodes(selection: DataSelection) -> dict[str, set[str]]:
-    """The IDs of the nodes with selected data of each service that has a dump and no running task, by its name."""
+    """Return the IDs of the nodes with selected data of each service that has a dump and no running task, by its name."""
     found = collections.defaultdict(set)
     for item in selection.wanted:
         for name in (use.service for use in item.writers if selection.settings[use.service].method == "dump"):

@@ -51,7 +51,7 @@ def is_recreated_empty(swarm: SwarmData, item: DataItem) -> bool:
 
 
 def _host_path(swarm: SwarmData, item: DataItem) -> str:
-    """The path of a bind mount, or the one to which a service binds its volume; empty for other volumes."""
+    """Return the path of a bind mount, or the one to which a service binds its volume; empty for other volumes."""
     if item.data.kind != "volume":
         return item.data.source
     for dummy, mount in swarm.mounts.naming(item.data, item.node):
@@ -66,7 +66,7 @@ def _route_of(swarm: SwarmData, item: DataItem) -> list[Waypoint]:
 
 
 def _source_of(swarm: SwarmData, item: DataItem) -> str:
-    """The host path with the templates that depend on the node."""
+    """Return the host path with the templates that depend on the node."""
     use = item.uses[0]
     if item.data.kind == "volume" or ".Node." not in use.template:
         return _host_path(swarm, item)

@@ -119,11 +119,11 @@ class NewPoint:
         return self.images.without_room(self.opened.free, self.opened.images.get(self.cluster_id, []))
 
     def store_of(self, node_id: str) -> str:
-        """The store of a node's host. The repository must have been opened."""
+        """Return the store of a node's host. The repository must have been opened."""
         return (self.opened.stores if self.opened else {}).get(self._swarm.hosts[node_id], SHARED_STORE)
 
     def image_notes(self) -> list[str]:
-        """The warnings about images that are not saved."""
+        """Return the warnings about images that are not saved."""
         notes = [*self.images.notes, *self.images_without_room.values()]
         for node_id, result in self.results.items():
             host = self._swarm.hosts[node_id]
@@ -131,9 +131,7 @@ class NewPoint:
             for image in self.extra_images_from(node_id):
                 cause = result.skipped_images.get(image.id) or self.play.outcome("saved", object, host).cause
                 if cause and image.id not in stored:
-                    notes.append(
-                        say.text(t"The image of {', '.join(image.services)} was not saved from {host}. {cause}")
-                    )
+                    notes.append(f"The image of {', '.join(image.services)} was not saved from {host}. " + cause)
         return notes
 
     @functools.cached_property
@@ -209,9 +207,8 @@ class NewPoint:
         made = self.play.outcome("archived", BackupResult, self.manager)
         fetched = self.play.outcome("fetched", FetchedArchive, self.manager)
         if made.value is None or fetched.value is None:
-            return None, [
-                say.text(t"{self.manager}: {made.cause or fetched.cause or 'the raft archive was not made'}.")
-            ]
+            cause = made.cause or fetched.cause or "the raft archive was not made"
+            return None, [say.text(t"{self.manager}: {cause}.")]
         if (made.value.checksum or "") != fetched.value.checksum:
             return None, [f"{self.manager}: the raft archive changed before it was fetched."]
         name = posixpath.basename(made.value.archive)

@@ -116,7 +116,7 @@ def _shares_of(free: int, sizes: t.Mapping[str, t.Sequence[int]]) -> dict[str, i
 
 
 def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
-    """The options of swarm_data_backup, by host."""
+    """Return the options of swarm_data_backup, by host."""
     swarm = point.selection.swarm
     room = Room(point)
     steps = {}
@@ -143,7 +143,7 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
 
 
 def _earlier_images(point: NewPoint, node_id: str) -> dict[str, str]:
-    """The previous point's snapshots of the images of a node, by ID. Another node may have another platform."""
+    """Return the previous point's snapshots of the images of a node, by ID. Another node may have another platform."""
     images = point.opened.images.get(point.cluster_id, []) if point.opened else []
     return {image.id: image.snapshot for image in images if image.node_ids[0] == node_id}
 

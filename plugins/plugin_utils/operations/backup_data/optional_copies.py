@@ -41,7 +41,7 @@ def optional_copies(selection: DataSelection, results: t.Mapping[str, DataBackup
 def with_optional(
     point: Point, copies: t.Sequence[Copy], earlier: Ledger, selection: DataSelection, days: int
 ) -> Point:
-    """The point with these copies. Its ledger refers for `days` to the older ones that it could not renew."""
+    """Add these copies to a point. Its ledger refers for `days` to the older ones that it could not renew."""
     point = dataclasses.replace(point, copies=[*point.copies, *copies])
     renewed = {(copy.node_id, copy.source) for copy in point.copies}
     paths = [
@@ -55,7 +55,7 @@ def with_optional(
 
 
 def _is_still_needed(path: OptionalPath, point: Point, swarm: SwarmData) -> bool:
-    """False once its services no longer mount it, or have moved to a node that has stored its own."""
+    """Whether a service still mounts a path, and has not moved to a node that has stored its own copy."""
     return any(
         (use.service, use.template) not in point.served_mounts or swarm.services[use.service].slots_on(path.node_id)
         for use in path.uses

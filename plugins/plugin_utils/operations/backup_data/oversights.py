@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Word what a user has probably overlooked when selecting data. These are guesses, and change no backup. Pure."""
+"""Warn of what a user has probably overlooked when selecting data. These are guesses, and change no backup. Pure."""
 
 from __future__ import annotations
 
 import json
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.storage import BACKUP, is_named
 from ...stores.points.sources.selection import DataSelection
 from ...stores.points.sources.swarm_data import DataItem, SwarmData
@@ -19,7 +20,7 @@ def label_notes(swarm: SwarmData) -> t.Iterator[str]:
             remedy = f"Did you mean {label.meant}?"
             if label.is_on_container:
                 remedy = f"It is a container label. Set {label.meant} under deploy.labels, or with --label"
-            yield f"The label {label.name} of service {name} has no effect. {remedy}"
+            yield say.text(t"The label {label.name} of service {name} has no effect. {remedy}")
 
 
 def standalone_notes(selection: DataSelection) -> t.Iterator[str]:
@@ -38,10 +39,10 @@ def standalone_notes(selection: DataSelection) -> t.Iterator[str]:
                 if path.startswith("/") and not is_settled and not swarm.is_system_path(path, node_id):
                     entry = f"{path}/." if swarm.has_mount_in(path) else path
                     entries = json.dumps([*selected, entry], ensure_ascii=False)  # a new list replaces the default
-                    yield (
-                        f"{path} on {swarm.nodes[node_id].hostname}, to which the standalone container {container.name} "
-                        f"can write, is not backed up. Add {entry} to swarm_data_select, as in {entries}, or list the "
-                        "path in swarm_disposable_volumes"
+                    yield say.text(
+                        t"{path} on {say.node(swarm.nodes[node_id].hostname)}, to which the standalone container {container.name} "
+                        t"can write, is not backed up. Add {entry} to swarm_data_select, as in {say.literal(entries)}, or list the "
+                        t"path in swarm_disposable_volumes"
                     )
 
 
@@ -55,7 +56,7 @@ def recipe_hint(selection: DataSelection, item: DataItem) -> str:
     settings = selection.settings[name]
     if settings.recipe or settings.dump or settings.check:
         return ""
-    return (
-        f"The {item} has a PostgreSQL database. To dump it without a pause, and to let verify_backup check it, "
-        f"give service {name} the label {BACKUP}.recipe=postgresql (with the official image, or one built on it)"
+    return say.text(
+        t"The {item} has a PostgreSQL database. To dump it without a pause, and to let verify_backup check it, "
+        t"give service {name} the label {BACKUP}.recipe=postgresql (with the official image, or one built on it)"
     )

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Task
 from ....module_utils.listing import abridged
 from ....module_utils.moment import seconds_of
@@ -21,7 +22,7 @@ _NOTICEABLE_SECONDS = 1
 def pause_victims(
     pauses: t.Sequence[PauseSpan], before: t.Sequence[Task], after: t.Iterable[Task], names: t.Mapping[str, str]
 ) -> t.Iterator[str]:
-    """A warning for each task that ran before the backup and failed during a pause. `names` maps service IDs to names."""
+    """Yield a warning for each task that ran before the backup and failed during a pause. `names` maps service IDs to names."""
     running = {task.id for task in before if task.state == "running"}
     for task in after:
         if task.state != "failed" or task.id not in running:
@@ -31,9 +32,9 @@ def pause_victims(
                 continue
             if pause.ended - pause.seconds <= seconds_of(task.since) <= pause.ended + _SECONDS_TO_STOP:
                 name = names.get(task.service_id, task.service_id)
-                yield (
-                    f"Task {name}.{task.slot or task.node_id} failed during or just after the pause of "
-                    f"{abridged(pause.containers)}, which took {pause.seconds:.0f} s. If its health check needs that "
-                    f"container, give the check more retries, or use a dump. See: docker service ps --no-trunc {name}"
+                yield say.text(
+                    t"Task {name}.{task.slot or task.node_id} failed during or just after the pause of "
+                    t"{abridged(pause.containers)}, which took {pause.seconds:.0f} s. If its health check needs that "
+                    t"container, give the check more retries, or use a dump. See: {say.command(t'docker service ps --no-trunc {name}')}"
                 )
                 break

@@ -45,12 +45,10 @@ class BackupDataPlan(Plan):
     managers: dict[str, str]  #: the cluster ID of each manager that is archived
     directories: dict[str, str]  #: where it keeps that archive
     run: Run
-    uploading: dict[str, list[str]] = dataclasses.field(
-        default_factory=dict
-    )  #: by manager, the hosts that need a store
-    searches: dict[str, list[str]] = dataclasses.field(
-        default_factory=dict
-    )  #: the bind mounts that each host looks for
+    #: By manager, the hosts that need a store.
+    uploading: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    #: The bind mounts that each host looks for.
+    searches: dict[str, list[str]] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -70,7 +68,7 @@ def _new_points(play: Play, run: Run, began: float) -> tuple[list[NewPoint], dic
     for swarm in swarms:
         problem = overlap(run, swarm.infos, "back up data") or swarm.problem
         if problem or not swarm.host:
-            problems[swarm.cluster_id] = str(problem)
+            problems[swarm.cluster_id] = say.text(t"{problem}")
             continue
         try:
             _check_options(play.adopt_settings(swarm.infos, must_agree=False).options_for(BackupDataOptions))
@@ -89,7 +87,7 @@ def _check_options(options: BackupDataOptions) -> None:
 
 
 def _opened_points(play: Play) -> list[NewPoint]:
-    """Those of the planned points whose repository is open."""
+    """Return the planned points whose repository is open."""
     planned = play.required("plan", BackupDataPlan)
     opened = play.outcomes("opened", object)
     points, dummy = _new_points(play, planned.run, planned.decided_at)
@@ -104,14 +102,16 @@ def plan(play: Play) -> BackupDataPlan:
     if not points:
         if refusal := overlap(run, play.infos, "back up data"):
             raise refusal
-        causes = "; ".join(problems.values()) or describe_states(play.infos)
-        raise Refused("back up data", f"no swarm can be used ({causes})", f"To find out why: {CHECK_HEALTH.command}")
+        causes = say.join("; ", problems.values()) or describe_states(play.infos)
+        raise Refused("back up data", t"no swarm can be used ({causes})", t"To find out why: {CHECK_HEALTH.command}")
     if all(point.selects_nothing for point in points):
-        remedy = f"Give services the label {BACKUP}=true. Or, to back up all data, add -e swarm_data_select=all"
-        skipped = [f"skipped {line}" for point in points for line in point.selection.skipped]
+        remedy = say.text(
+            t"Give services the label {BACKUP}=true. Or, to back up all data, add {say.options({'swarm_data_select': 'all'})}"
+        )
+        skipped = [say.text(t"skipped {line}") for point in points for line in point.selection.skipped]
         labels = [note for point in points for note in label_notes(point.selection.swarm)]
-        reasons = "; ".join([*unmatched_entries(points), *labels, *skipped])
-        raise Refused("back up data", f"no data is selected{f' ({reasons})' if reasons else ''}", remedy)
+        reasons = say.join("; ", [*unmatched_entries(points), *labels, *skipped])
+        raise Refused("back up data", "no data is selected" + (say.text(t" ({reasons})") if reasons else ""), remedy)
     decided = BackupDataPlan(managers={}, directories={}, run=run)
     for point in points:
         decided.managers[point.manager] = point.cluster_id
@@ -149,7 +149,7 @@ def manifests(play: Play) -> ManifestsPlan:
 
 
 def expected_applications(play: Play) -> Expected:
-    """Only the swarms in which containers may have been paused are checked."""
+    """Select the swarms for the application check: those in which containers may have been paused."""
     return Expected(swarms=list(play.required("plan", BackupDataPlan).managers.values()))
 
 
@@ -166,10 +166,12 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
         "__swarm_applications",
         "__swarm_now_running",
     ],
+    optional=["__backup_data_manifests"],
     compared=["repository"],
 )
 def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
     planned = play.required("plan", BackupDataPlan)
     points, problems = _new_points(play, planned.run, planned.decided_at)
-    return report_run(play, points, problems)
+    built = play.outcome("manifests", ManifestsPlan).value if play.has_result("manifests") else None
+    return report_run(play, points, problems, built.steps if built else {})

@@ -10,12 +10,12 @@ import typing as t
 
 from ....module_utils import say
 from ....module_utils.listing import abridged, counted
+from ....module_utils.message import Severity, severity_of
 from ...framework.planning.lines import detail
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan
 from ...stores.points.access.repositories import COPIES
 from ...stores.points.results import CopiedPoints, CopyOutcome, RepositorySummary
-from .reminders import is_sheet_line
 
 _IDS_SHOWN = 8
 
@@ -32,34 +32,34 @@ def report_copies(cluster_id: str, outcome: Outcome[CopiedPoints], summary: Plan
     """Add the lines and the failures of one swarm's copies to a report."""
     copies = outcome.value.copies if outcome.value else []
     if outcome.cause:
-        copies = [CopyOutcome(RepositorySummary(COPIES), problems=[f"{outcome.cause}."])]
+        copies = [CopyOutcome(RepositorySummary(COPIES), problems=[say.text(t"{outcome.cause}.")])]
     for copy in copies:
         label = copy.place.label
-        for line in _lines(copy, check=check):
+        for line, is_in_verdict in _lines(copy, check=check):
             # Retention usually does the same in every repository.
-            is_repeated = line in summary.lines and line.startswith(("Removed", "Kept"))
+            is_repeated = line in summary.lines and severity_of(line) is Severity.INFO
             labelled = say.prefixed(f"copy {label}: ", line)
-            is_in_verdict = not copy.removed and line.startswith(("Copied and checked", "Nothing was missing"))
             summary.lines.append(detail(labelled) if is_repeated or is_in_verdict else labelled)
         if not check:
             summary.verdict.append(
                 f"  The secondary repository {label} is {'NOT ' if copy.problems else ''}up to date."
             )
         if copy.problems:
-            summary.failures.append(f"swarm {cluster_id}: the copy {label} FAILED. {' '.join(copy.problems)}")
+            problems = say.join(" ", copy.problems)
+            summary.failures.append(say.text(t"{say.swarm_label(cluster_id)}the copy {label} FAILED. {problems}"))
     return [CopyStats(cluster_id, copy.place.label, not copy.problems, copy.copied) for copy in copies]
 
 
-def _lines(copy: CopyOutcome, *, check: bool) -> t.Iterator[str]:
+def _lines(copy: CopyOutcome, *, check: bool) -> t.Iterator[tuple[str, bool]]:
+    """Yield each line on a secondary repository, and whether the verdict says the same."""
     if copy.is_created:
-        yield (
-            "Would be created" if check else "Created a new repository. If you expected earlier points, check its place"
-        )
+        created = "Created a new repository. If you expected earlier points, check its path or address"
+        yield "Would be created" if check else created, False
     if copy.copied:
         removal = f", and removed {counted(len(copy.removed), 'older point')}" if copy.removed else ""
-        yield f"Copied and checked {abridged(copy.copied, _IDS_SHOWN)}{removal}"
+        yield say.text(t"Copied and checked {abridged(copy.copied, _IDS_SHOWN)}{removal}"), not copy.removed
     elif not copy.problems:
-        yield "Would get the new recovery point" if check else "Nothing was missing"
+        yield "Would get the new recovery point" if check else "Nothing was missing", not (check or copy.removed)
     if copy.removed:
-        yield f"Removed older recovery points: {', '.join(copy.removed)}"
-    yield from (line for line in copy.lines if not is_sheet_line(line))
+        yield f"Removed older recovery points: {', '.join(copy.removed)}", False
+    yield from ((line, False) for line in copy.lines if line != copy.sheet_line)

@@ -16,7 +16,7 @@ from ...stores.points.sources.services import Service
 
 
 def registries_that_lose_images(selection: DataSelection) -> set[str]:
-    """The names of the services that are known to be registries, and to return empty."""
+    """Return the names of the services that are known to be registries, and to return empty."""
     names = {service.name for service, dummy in unmounted_image_stores(selection)}
     for name, service in selection.swarm.services.items():
         if service.facts.registry_directory and not has_lasting_storage(selection, service):

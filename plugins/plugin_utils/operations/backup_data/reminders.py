@@ -9,6 +9,8 @@ import dataclasses
 import hashlib
 import typing as t
 
+from ....module_utils import say
+from ....module_utils.message import Severity, severity_of
 from ....module_utils.results.backup import BackupResult
 from ....module_utils.results.manifest import Manifest
 from ...framework.planning.lines import detail
@@ -30,13 +32,8 @@ class Reminder:
         return hashlib.sha256(self.text.encode(errors="replace")).hexdigest()[:16]
 
 
-def is_sheet_line(line: str) -> bool:
-    """Whether a line says where the recovery sheet is. A failure to write the sheet is a warning instead."""
-    return line.startswith("Recovery sheet: ")
-
-
 def reminders_of(play: Play, new: NewPoint) -> list[Reminder]:
-    """The reminders that are known before the point is stored."""
+    """Return the reminders that are known before the point is stored."""
     if play.check:
         return []
     opened = _opened_repository(play, new)
@@ -61,24 +58,24 @@ def report_reminders(play: Play, new: NewPoint, summary: Plan) -> None:
     reminders = reminders_of(play, new) if stored else []
     # The sheet is where it was if the line on the password, which names the repository, is unchanged.
     is_routine = bool(reminders) and reminders[-1].is_known
-    if stored and is_sheet_line(stored.sheet_line):
-        reminders.append(Reminder(stored.sheet_line, is_routine))
-    elif stored and stored.sheet_line:
+    if stored and severity_of(stored.sheet_line) is Severity.WARNING:  # it could not be written
         summary.lines.append(stored.sheet_line)
+    elif stored and stored.sheet_line:
+        reminders.append(Reminder(stored.sheet_line, is_routine))
     if not play.check:
         reminders += _copy_reminders(play.outcome("copied", CopiedPoints, new.manager), is_routine=is_routine)
     for reminder in reminders:
         summary.lines.append(detail(reminder.text))
         if not (reminder.is_known or play.is_verbose):
-            summary.verdict.append(f"  {reminder.text}")
+            summary.verdict.append(say.text(t"  {reminder.text}"))
 
 
 def _copy_reminders(outcome: Outcome[CopiedPoints], *, is_routine: bool) -> t.Iterator[Reminder]:
-    """A secondary repository that lacked only the new point was part of the previous backup, which printed these."""
+    """Yield the reminders for each secondary repository. They are known if it lacked only the new point."""
     for copy in outcome.value.copies if outcome.value else ():
         is_known = is_routine and not copy.is_created and len(copy.copied) == 1
-        for line in filter(is_sheet_line, copy.lines):
-            yield Reminder(f"copy {copy.place.label}: {line}", is_known)
+        if copy.sheet_line:
+            yield Reminder(say.text(t"copy {copy.place.label}: {copy.sheet_line}"), is_known)
         if not copy.problems:
             yield Reminder(password_line(copy.place), is_known)
 

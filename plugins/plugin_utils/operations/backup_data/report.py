@@ -18,9 +18,7 @@ from ...framework.planning.plan import LIST_BACKUPS, Plan, Play
 from ...framework.planning.swarms import strays, swarms_of
 from ...stores.metrics.metrics import MetricsFile, data_run_metrics, point_metrics, readiness_metrics
 from ...stores.metrics.metrics_places import ReportWithMetrics
-from ...stores.points.point.manifest import (
-    Point,
-)
+from ...stores.points.point.manifest import Point
 from ...stores.points.point.readiness import Readiness
 from ...stores.points.readiness.wording import report_readiness
 from ...stores.points.results import CopiedPoints, OpenedRepository, StoredPoint
@@ -64,8 +62,10 @@ class BackupDataStats:
     copies: list[CopyStats]
 
 
-def report_run(play: Play, points: t.Sequence[NewPoint], problems: t.Mapping[str, str]) -> BackupDataReport:
-    """Report the new points, and the problem of each swarm that has none, by cluster ID."""
+def report_run(
+    play: Play, points: t.Sequence[NewPoint], problems: t.Mapping[str, str], manifests: t.Mapping[str, Point]
+) -> BackupDataReport:
+    """Report the new points, and the problem of each swarm that has none, by cluster ID. `manifests` are by manager."""
     checked = play.outcome("applications", ApplicationsPlan).value or ApplicationsPlan()
     unmatched = unmatched_entries(points)
     summary = BackupDataReport(next_step=LIST_BACKUPS)
@@ -77,15 +77,15 @@ def report_run(play: Play, points: t.Sequence[NewPoint], problems: t.Mapping[str
         is_set_up = point.shared.swarm_data_repository or point.shared.swarm_require_readiness
         if cause and point.selects_nothing and not is_set_up:
             summary.lines.append(
-                say.warning(f"swarm {point.cluster_id} selects no data, and is not backed up: {cause}")
+                say.warning(t"{say.swarm(point.cluster_id)} selects no data, and is not backed up: {cause}")
             )
         else:
             if point.selects_nothing:
                 summary.lines.append(
-                    say.warning(f"swarm {point.cluster_id} selects no data, so only its state is backed up")
+                    say.warning(t"{say.swarm(point.cluster_id)} selects no data, so only its state is backed up")
                 )
             earlier_failures = len(summary.failures)
-            stats.append(_report_point(play, point, summary))
+            stats.append(_report_point(play, point, manifests.get(point.manager), summary))
             copied = play.outcome("copied", CopiedPoints, point.manager)
             copies += report_copies(point.cluster_id, copied, summary, check=play.check)
             report_reminders(play, point, summary)
@@ -93,16 +93,14 @@ def report_run(play: Play, points: t.Sequence[NewPoint], problems: t.Mapping[str
             if not has_failed and set(unmatched).isdisjoint(unmatched_entries([point])):
                 summary.good_hosts += point.selection.swarm.swarm.infos
     for cluster_id, problem in problems.items():
-        summary.failures.append(f"swarm {cluster_id}: FAILED: {problem}")
-        summary.verdict.append(_not_backed_up(play, cluster_id))
-        stats.append(PointStats(cluster_id, "", complete=False))
+        stats.append(_report_no_point(play, cluster_id, problem, summary))
     swarms = {swarm.cluster_id: swarm for swarm in swarms_of(play.infos)}
     for host, problem in strays(play.infos, swarms.values()).items():
         if problem:  # a manager may stand for a whole swarm that nobody else knows
             managers = play.for_host(host).members("swarm_managers_group")
-            (summary.failures if host in managers else summary.lines).append(f"host {host}: {problem}")
+            (summary.failures if host in managers else summary.lines).append(say.text(t"host {host}: {problem}"))
     report_blank_managers(summary, play, play.hosts)
-    summary.failures += [f"{problem}. Correct or remove it." for problem in unmatched]
+    summary.failures += [say.text(t"{problem}. Correct or remove it.") for problem in unmatched]
     summary.lines += _unmatched_give_up(points)
     summary.failures += checked.failures
     summary.stats = BackupDataStats(not summary.failures, stats, copies)
@@ -113,8 +111,11 @@ def report_run(play: Play, points: t.Sequence[NewPoint], problems: t.Mapping[str
     return summary
 
 
-def _not_backed_up(play: Play, cluster_id: str) -> str:
-    return f"Swarm {cluster_id} {'would NOT be' if play.check else 'was NOT'} backed up."
+def _report_no_point(play: Play, cluster_id: str, problem: str, summary: Plan) -> PointStats:
+    summary.failures.append(say.prefixed(say.swarm_label(cluster_id), say.failed(problem)))
+    verb = "would NOT be" if play.check else "was NOT"
+    summary.verdict.append(say.text(t"{say.capitalized(say.swarm(cluster_id))} {verb} backed up."))
+    return PointStats(cluster_id, "", complete=False)
 
 
 def _unmatched_give_up(points: t.Sequence[NewPoint]) -> list[str]:
@@ -140,33 +141,32 @@ def _metrics(
         yield point_metrics(stored.point, swarm.size, swarm.paused)
 
 
-def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
-    subject = f"swarm {new.cluster_id}"
+def _report_point(play: Play, new: NewPoint, manifest: Point | None, summary: Plan) -> PointStats:
+    label = say.swarm_label(new.cluster_id)
+    swarm = say.capitalized(say.swarm(new.cluster_id))
     results = new.results.values()
     outcome = play.outcome("stored", StoredPoint, new.manager)
     if outcome.value is None:
         cause = play.outcome("opened", object, new.manager).cause or outcome.cause
-        summary.failures.append(f"{subject}: FAILED, no recovery point was stored: {cause}.")
-        summary.verdict.append(_not_backed_up(play, new.cluster_id))
-        return PointStats(new.cluster_id, "", complete=False)
+        return _report_no_point(play, new.cluster_id, cause + ".", summary)
     stored = outcome.value
-    point = outcome.value.point
+    point = stored.point
+    # The manifest has reached the repository through a template, which drops the values of its messages.
+    typed = {line: line for line in (*manifest.failures, *manifest.skipped)} if manifest else {}
     size = point.size
     paused = max((result.paused for result in results), default=0.0)
     if not play.check:
         extent = "" if point.is_complete else " only in part,"
-        summary.verdict.append(f"Swarm {new.cluster_id} was backed up{extent} as the {_name(point)}.")
+        summary.verdict.append(say.text(t"{swarm} was backed up{extent} as the {_name(point)}."))
         summary.verdict.append(f"  {_amounts(size, results)}")
-        summary.lines.append(detail(f"{subject}: {_name(point)}: {_amounts(size, results)}"))
+        summary.lines.append(detail(t"{label}{_name(point)}: {_amounts(size, results)}"))
         summary.lines += copy_lines(point, lambda copy: copy.source in new.results[copy.node_id].unpaused)
-        summary.lines += _image_lines(point)
+        summary.lines += image_lines(point)
         if point.is_complete and not point.copies:
-            summary.lines.append(f"{subject}: the recovery point has the swarm state, but no volume or bind mount")
+            summary.lines.append(label + "the recovery point has the swarm state, but no volume or bind mount")
     opened = play.outcome("opened", OpenedRepository, new.manager).read_as(OpenedRepository)
     if play.check:
-        summary.verdict.append(
-            f"Swarm {new.cluster_id} would be backed up{'' if point.is_complete else ' only in part'}."
-        )
+        summary.verdict.append(say.text(t"{swarm} would be backed up{'' if point.is_complete else ' only in part'}."))
         summary.lines += image_plan_lines(new)
         summary.lines.append(f"Will {'create' if opened.changed else 'use'} the repository {opened.place.label}")
     elif opened.changed:
@@ -189,17 +189,19 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     summary.lines += stored.retention_lines
     if stored.damage:
         summary.lines.append(say.warning(stored.damage))
-        summary.failures.append(f"{subject}: {SEE_REPORT}")
+        summary.failures.append(say.text(t"{label}{SEE_REPORT}"))
     if stored.is_retention_postponed:
-        summary.lines.append(say.warning(f"retention is left to the next backup. {stored.retention_problem}"))
+        summary.lines.append(say.warning(t"retention is left to the next backup. {stored.retention_problem}"))
     elif stored.retention_problem:
-        summary.failures.append(f"{subject}: the recovery point is stored, but: {stored.retention_problem}")
+        summary.failures.append(say.text(t"{label}the recovery point is stored, but: {stored.retention_problem}"))
     verdict = "would be INCOMPLETE" if play.check else f"{point.id} is INCOMPLETE"
-    summary.failures += [f"{subject}: the recovery point {verdict}. {failure}" for failure in point.failures]
+    for failure in point.failures:
+        summary.failures.append(say.text(t"{label}the recovery point {verdict}. {typed.get(failure, failure)}"))
     if stored.readiness:
         report_readiness(play, stored.readiness, summary, is_required=new.shared.swarm_require_readiness)
     # Check mode has no readiness, which otherwise names what matters among these.
-    summary.lines += [f"Skipped {line}" if play.check else detail(f"Skipped {line}") for line in point.skipped]
+    skipped = ["Skipped " + typed.get(line, line) for line in point.skipped]
+    summary.lines += skipped if play.check else map(detail, skipped)
     identifier = "" if play.check else point.id
     suspect = sum(bool(copy.suspect) for copy in point.copies)
     kept = sum(bool(baseline.losses) for baseline in point.review.data.values()) if point.review else 0
@@ -227,14 +229,16 @@ def _failed_during_pauses(play: Play, new: NewPoint) -> t.Iterator[str]:
             yield from pause_victims(pauses, before.applications.history, after.applications.history, names)
 
 
-def _image_lines(point: Point) -> list[str]:
+def image_lines(point: Point) -> list[str]:
     lines = [
         f"image {image.id.removeprefix('sha256:')[:12]} of {', '.join(image.services)}: {size_text(image.size)}"
         for image in point.images
     ]
     services = sorted({name for image in point.images for name in image.services})
     size = size_text(sum(image.size for image in point.images))
-    brief = f"Saved {counted(len(lines), 'image')} ({size}) of {abridged(services)}"
+    distinct = len({tuple(image.services) for image in point.images})  # nodes may have different builds of one tag
+    versions = f" in {len(lines)} versions" if len(lines) > distinct else ""
+    brief = f"Saved {counted(distinct, 'image')}{versions} ({size}) of {abridged(services)}"
     local = sorted({tag for image in point.images if image.is_optional for tag in image.tags})
     reason = [f"Saved because no registry is known to have them: images {abridged(local)}"] if local else []
     return [*condensed(lines, brief), *reason]
@@ -254,7 +258,7 @@ def _amounts(size: int, results: t.Collection[DataBackupResult]) -> str:
 
 
 def unmatched_entries(points: t.Sequence[NewPoint]) -> list[str]:
-    """The entries of the inventory that name nothing in any of the swarms that have them."""
+    """Return the entries of the inventory that name nothing in any of the swarms that have them."""
     matches: dict[str, bool] = collections.defaultdict(bool)
     for point in points:
         shared = point.shared

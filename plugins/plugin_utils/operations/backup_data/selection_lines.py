@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tell the user what a backup includes unasked, and what it cannot bring back. Pure."""
+"""Report the read-only bind mounts that a backup has added, and what a restore cannot bring back. Pure."""
 
 from __future__ import annotations
 
@@ -40,6 +40,6 @@ def _container_lines(point: Point) -> list[str]:
     names = set()
     for node_id, containers in point.standalone.items():
         for container in containers:
-            lines.append(f"A restore does not recreate the {describe_container(point, node_id, container)}")
+            lines.append(say.text(t"A restore does not recreate the {describe_container(point, node_id, container)}"))
             names.add(container.name)
     return condensed(lines, f"Standalone containers, which a restore does not recreate: {abridged(sorted(names))}")

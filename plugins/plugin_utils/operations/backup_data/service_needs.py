@@ -10,6 +10,7 @@ import json
 import re
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.data.files.optional_paths import HAS_FILES_AND_MOUNTS, SPANS_FILE_SYSTEMS
 from ....module_utils.encoding import Json
 from ....module_utils.engine.services import storage
@@ -86,7 +87,7 @@ def _add_mount(
         if _is_external(selection, service, mount, item):
             needs.dependencies.append(f"the storage of {item.data}")
             continue
-        reason = selection.why_skipped(item)
+        reason, dummy = selection.skip_reason(item)
         if reason and use.read_only and _shows_host(selection, item):
             if not _ON_EVERY_HOST.fullmatch(item.data.source):
                 needs.dependencies.append(f"host path {item.data.source}")
@@ -123,7 +124,7 @@ def _shows_host(selection: DataSelection, item: DataItem) -> bool:
 
 
 def _stored_parts(selection: DataSelection, parent: DataItem) -> list[DataItem]:
-    """The stored items inside a directory, if a restore of these brings back all its files that are not disposable."""
+    """Return the stored items inside a directory, if a restore of these brings back all its files that are not disposable."""
     facts = selection.swarm.facts.get(parent.node.id)
     if facts is None or parent.data.source not in facts.bare_parents:
         return []
@@ -145,7 +146,7 @@ def _is_external(selection: DataSelection, service: Service, mount: Json, item: 
 
 
 def _explained(selection: DataSelection, item: DataItem, reason: str, *, is_disposable: bool) -> tuple[str, str]:
-    """The reason for leaving an item out, and the setting that includes it."""
+    """Return the reason for leaving an item out, and the setting that includes it."""
     if not reason:
         return "", ""
     if item.obstacle:
@@ -155,7 +156,7 @@ def _explained(selection: DataSelection, item: DataItem, reason: str, *, is_disp
         return reason, "Create it when you set up a host"
     remedy = f"Add {item.data.selector} to swarm_data_select"
     if [selector.text for selector in selection.selectors] == ["all"]:  # the default, which a new list would replace
-        remedy = f"Set swarm_data_select: {json.dumps(['all', item.data.selector], ensure_ascii=False)}"
+        remedy = "Set swarm_data_select: " + say.literal(json.dumps(["all", item.data.selector], ensure_ascii=False))
     if item.data.kind == "volume":
         remedy += f", or add {item.data.source} to swarm_disposable_volumes"
-    return reason.partition(". ")[0], remedy
+    return reason, remedy

@@ -24,7 +24,7 @@ from ...stores.points.sources.swarm_data import DataItem
 
 
 class Suspects:
-    """Finds what the state of the swarm proves against each copy."""
+    """Marks the copies that the state of the swarm shows to be suspect."""
 
     def __init__(self, selection: DataSelection, comparison: LedgerComparison, before: Review) -> None:
         self._services = selection.swarm.services
@@ -40,7 +40,7 @@ class Suspects:
                     self._planned_dumps.update((node_id, data) for data in group.data)
 
     def marked(self, point: Point, give_up: t.Sequence[Selector], days: int) -> Point:
-        """The point with its suspect copies marked, and with the next review."""
+        """Return the point with its suspect copies marked, and with its new review."""
         # The remedy for missing data accepts nothing else of its service.
         accepting = [selector for selector in give_up if not self._comparison.is_settled_by(selector)]
         baselines = dict(self._before.data)
@@ -115,18 +115,16 @@ class Suspects:
 
 
 def suspect_warnings(point: Point) -> t.Iterator[str]:
-    """The warnings that are due. The point's failures already cover substitute volumes and data that is being moved."""
+    """Yield the warnings on suspect and kept copies. The point's failures already cover substitute volumes and data that is being moved."""
     review = point.review or Review()
     groups = {copy.lineage: group for group in copied_together(point) for copy in group}
     for copy in point.copies:
         baseline = review.of(copy.lineage)
-        give_up = say.text(
-            t"ansible-playbook quorate.swarm.backup_data {say.options({'backup_data_give_up': copy.selector})}"
-        )
+        give_up = say.playbook("backup_data", {"backup_data_give_up": copy.selector})
         if copy.flaw is STAND_IN.flaw and baseline.good:
-            yield (
-                f"The copy of {point.describe(copy)} is SUSPECT: {copy.suspect}. The last dump, in {baseline.good.point}, "
-                f"is kept, and a restore of latest takes that one. To prefer the files, run once: {give_up}"
+            yield say.text(
+                t"The copy of {point.describe(copy)} is SUSPECT: {copy.suspect}. The last dump, in {baseline.good.point}, "
+                t"is kept, and a restore of latest takes that one. To prefer the files, run once: {give_up}"
             )
         elif baseline.warned == point.id:
             yield from _loss_warning(point, copy, baseline, groups[copy.lineage])
@@ -134,10 +132,10 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
             present = {kept.point for kept in baseline.kept if not kept.is_removed} - set(baseline.failed)
             checked = baseline.checked
             hint = f"The last copy that passed is in {checked.point}. " if checked and checked.point in present else ""
-            yield (
-                f"The copy of {point.describe(copy)} in {baseline.failing_since} is SUSPECT: it failed verification. "
-                f"{hint}Older copies are kept until a newer one passes quorate.swarm.verify_backup. "
-                f"If you do not need them, run once: {give_up}"
+            yield say.text(
+                t"The copy of {point.describe(copy)} in {baseline.failing_since} is SUSPECT: it failed verification. "
+                t"{hint}Older copies are kept until a newer one passes quorate.swarm.verify_backup. "
+                t"If you do not need them, run once: {give_up}"
             )
 
 
@@ -157,10 +155,8 @@ def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Seq
         reason = f"the tasks of {services} have begun to fail, so newer copies may be damaged"
         condition = "Look for the cause in the service's log. If the data is damaged"
     companions = "" if len(group) == 1 else ", together with the data that must match it"
-    yield (
-        say.text(
-            t"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: {reason}.{caveat} "
-            t"{condition}, restore that copy{companions}: ansible-playbook quorate.swarm.restore_data "
-            t"{say.options({'restore_data': names, 'swarm_recovery_point': kept.point})}"
-        )
+    yield say.text(
+        t"The copy of {point.describe(copy)} in {kept.point} is kept {expiry_of(baseline, kept)}: {reason}.{caveat} "
+        t"{condition}, restore that copy{companions}: "
+        t"{say.playbook('restore_data', {'restore_data': names, 'swarm_recovery_point': kept.point})}"
     )

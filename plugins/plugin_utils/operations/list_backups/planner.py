@@ -122,7 +122,7 @@ def _wanted_swarm(play: Play, host: str) -> str:
 
 
 def _values[T](play: Play, name: str, kind: type[T]) -> dict[str, T]:
-    """The results of the hosts on which a task has succeeded."""
+    """Return the results of the hosts on which a task has succeeded."""
     return {host: outcome.value for host, outcome in play.outcomes(name, kind).items() if outcome.value}
 
 
@@ -167,7 +167,8 @@ def report(play: Play) -> BackupList:
     if not (found.archives or found.points):
         found.failures = unread
     elif unread and play.options_for(ListBackupsOptions).require_all:
-        found.failures = [*unread, "If those places are lost, accept this list: add -e list_backups_require_all=false"]
+        option = say.options({"list_backups_require_all": "false"})
+        found.failures = [*unread, say.text(t"If those places are lost, accept this list: add {option}")]
     points = {(point["cluster_id"], point["id"]) for point in found.points}
     archives = {archive["name"] for archive in found.archives}
     found.verdict = [f"Found {counted(len(points), 'recovery point')} and {counted(len(archives), 'archive')}."]

@@ -33,7 +33,7 @@ class RemovalRequest(Plan):
 
 @PLANNER.phase(compared=["repository"])
 def begin(play: Play) -> RemovalRequest:
-    """Accept only IDs: a time or `latest` could mean another point in the confirmed run than in its plan."""
+    """Validate the IDs of the points to remove. A time or `latest` could mean another point in the confirmed run than in its plan."""
     play.require_agreement("remove_points_", *POINT_SOURCE)
     given = parse_list(play.options_for(RemovePointsOptions).ids, names=True)
     ids = list(dict.fromkeys(str(point_id).upper() for point_id in given))
@@ -56,10 +56,12 @@ def plan(play: Play) -> Plan:
             lines.append(f"The data from before these restores in place is kept too: {', '.join(preview.undo)}")
         verdict = [f"Nothing was removed. {repository.name} has {counted(len(repository.points), 'recovery point')}."]
         if repository.points:
-            verdict.append("To see the plan for removing some, add -e remove_points_ids=ID,ID")
+            verdict.append(
+                say.text(t"To see the plan for removing some, add {say.options({'remove_points_ids': 'ID,ID'})}")
+            )
         return Plan(lines=lines, verdict=verdict, stats=_stats([], repository.points))
     doomed = [point for point in preview.points if point.id in preview.removed]
-    lines = [f"Will remove recovery point {point} of swarm {point.cluster_id}" for point in doomed]
+    lines = [say.text(t"Will remove recovery point {point} of {say.swarm(point.cluster_id)}") for point in doomed]
     lines += [f"Will remove the data of {point_id}, which has no manifest" for point_id in _without_manifest(preview)]
     undos = [point_id for point_id in preview.removed if point_id in preview.undo]
     lines += [say.warning(f"will remove the data from before the restore in place {point_id}") for point_id in undos]
@@ -67,7 +69,7 @@ def plan(play: Play) -> Plan:
     lines += [say.warning(sentence) for sentence in preview.last_copies]
     restorable = {point.cluster_id for point in _remaining(repository, preview) if point.state == "complete"}
     for cluster_id in sorted({point.cluster_id for point in doomed if point.is_complete} - restorable):
-        lines.append(say.warning(f"swarm {cluster_id} will have no complete recovery point"))
+        lines.append(say.warning(t"{say.swarm(cluster_id)} will have no complete recovery point"))
     if undos and not doomed:
         return Plan(
             lines=lines, intent=f"That data will be deleted from {repository.name}, so no undo can get it back."
@@ -88,11 +90,11 @@ def summary(play: Play) -> Plan:
     rest = f"The repository {repository.name} now has {counted(len(remaining), 'recovery point')}"
     lines.append(detail(rest))
     removal = f"Removed {abridged(result.removed)}." if result.removed else "No recovery point was removed."
-    return Plan(lines=lines, verdict=[f"{removal} {rest}."], stats=_stats(result.removed, remaining))
+    return Plan(lines=lines, verdict=[say.text(t"{removal} {rest}.")], stats=_stats(result.removed, remaining))
 
 
 def _repository(play: Play) -> RepositoryOverview:
-    """The repository before the removal."""
+    """Return the repository before the removal."""
     return play.required("listed", Overviews).repositories[0]
 
 

@@ -12,7 +12,7 @@ from ....module_utils import say
 from ....module_utils.archive.choice import newest_first
 from ....module_utils.archive.manifest import cluster_of_name
 from ....module_utils.encoding import encode
-from ....module_utils.errors import BadArchive, Refused, SwarmError, WrongKey
+from ....module_utils.errors import BadArchive, Refused, SwarmError, TimedOut, WrongKey
 from ....module_utils.message import Severity
 from ....module_utils.results.archive_fetch import ArchiveListing
 from ....module_utils.results.backup_info import ArchiveInfo, BackupInfo, DrillResult
@@ -50,6 +50,7 @@ class Verification:
     path: str  #: as it was requested, not that of a temporary copy
     problem: str | None
     info: ArchiveInfo | None = None  #: None if a task failed, such as the transfer
+    is_unread: bool = False  #: whether restic has failed, or a wait has timed out
 
     @property
     def good(self) -> bool:
@@ -182,7 +183,7 @@ def plan(play: Play) -> VerifyPlan:
 
 
 def _concerned(play: Play, teams: Teams) -> list[Team]:
-    """The teams, without those of other swarms if the user has named a point or some data that only one swarm has."""
+    """Return the teams that verify. Those of other swarms are left out if the user has named a point or some data that only one swarm has."""
     others = []
     for team in teams.all:
         points = _point_verification(play, team)
@@ -228,7 +229,7 @@ def _require_sound_request(play: Play, points: PointVerification) -> None:
         raise Refused("verify data", cause, "Verify that archive in another run")
     if points.unmatched:
         cause = f"{', '.join(points.unmatched)} in verify_backup_data_select matches nothing in the recovery points"
-        raise Refused("verify data", " ".join([f"{cause}.", *points.problems]), "Correct or remove it")
+        raise Refused("verify data", say.join(" ", [f"{cause}.", *points.problems]), "Correct or remove it")
 
 
 def _select(play: Play, team: Team) -> dict[str, list[str]]:
@@ -259,13 +260,13 @@ def _newest(play: Play, cluster_id: str, listings: t.Mapping[str, ArchiveListing
     selected = [path for archives in by_swarm.values() for path in archives[:limit]]
     if not selected:
         place = next(iter(listings.values())).place
-        of_swarm = f" of swarm {cluster_id}" if paths or renamed else ""
-        cause = f"no archive{of_swarm} was found in {place} on {play.shared.swarm_archive_on or ', '.join(listings)}"
-        remedy = (
-            "If another host has the archives, add -e swarm_archive_on=HOST (localhost is the controller). "
-            "For another directory, add -e swarm_backup_directory=PATH"
+        of_swarm = say.text(t" of {say.swarm(cluster_id)}") if paths or renamed else ""
+        hosts = play.shared.swarm_archive_on or ", ".join(listings)
+        remedy = say.text(
+            t"If another host has the archives, add {say.options({'swarm_archive_on': 'HOST'})} (localhost is the controller). "
+            t"For another directory, add {say.options({'swarm_backup_directory': 'PATH'})}"
         )
-        raise Refused("verify archives", cause, remedy)
+        raise Refused("verify archives", t"no archive{of_swarm} was found in {place} on {hosts}", remedy)
     return {
         host: [path for path in selected if path in listing.archives or path in listing.renamed]
         for host, listing in listings.items()
@@ -327,11 +328,11 @@ def report(play: Play) -> VerifyReport:
     readiness: list[Readiness] = []
     concerned = _concerned(play, teams)
     for team in concerned:
-        name = f"Swarm {team.cluster_id}" if team.cluster_id else f"On {', '.join(team.hosts)}"
+        name = say.capitalized(say.swarm(team.cluster_id)) if team.cluster_id else f"On {', '.join(team.hosts)}"
         if team.lead in refused:
             summary.failures.append(say.text(t"{name}: NOT VERIFIED: {refused[team.lead]}"))
             continue
-        summary.verdict += [f"  {name}:"] if len(concerned) > 1 else []
+        summary.verdict += [say.text(t"  {name}:")] if len(concerned) > 1 else []
         failures_before = len(summary.failures)
         readiness += _report_team(play.for_hosts(team.hosts), team, levels, summary)
         if len(summary.failures) == failures_before:
@@ -345,7 +346,7 @@ def report(play: Play) -> VerifyReport:
 
 
 def _lowest(levels: t.Iterable[str]) -> str:
-    """The level that all have reached."""
+    """Return the lowest of some verification levels."""
     return min(levels, key=spec_of("verify_backup_level")["choices"].index)
 
 
@@ -383,7 +384,7 @@ def _conclude(summary: VerifyReport, playbook: str) -> None:
     has_bad_archive = any(archive.info and archive.info.error == BadArchive.kind for archive in summary.archives)
     lacks_archive = has_bad_archive and not any(archive.good for archive in summary.archives)
     if lacks_archive or any(copy.result == "failed" for copy in summary.data):
-        remedy = f"unless a newer backup is good, make a new one: ansible-playbook quorate.swarm.{playbook}"
+        remedy = say.text(t"unless a newer backup is good, make a new one: {say.playbook(playbook)}")
         summary.closing_warnings.append(to_do(remedy))
     summary.next_step = CHECK_HEALTH
 
@@ -406,12 +407,13 @@ def _add_metrics(
 def _add_readiness(play: Play, team: Team, summary: VerifyReport) -> list[Readiness]:
     recorded = play.outcome("recorded", RecordedResults, team.lead)
     if recorded.value is None:
-        summary.failures += [f"{recorded.cause}."] if recorded.cause else []
+        summary.failures += [say.text(t"{recorded.cause}.")] if recorded.cause else []
         return []
     site = play.shared
     swarms = [readiness.accepting(site.swarm_accepted_findings) for readiness in recorded.value.readiness]
     for readiness in swarms:
-        summary.verdict += [f"  Swarm {readiness.cluster_id}:"] if len(swarms) > 1 else []
+        if len(swarms) > 1:
+            summary.verdict.append(say.text(t"  {say.capitalized(say.swarm(readiness.cluster_id))}:"))
         report_readiness(play, readiness, summary, is_required=site.swarm_require_readiness)
     if not site.swarm_data_use_copy:
         summary.add_metrics(site, map(readiness_metrics, swarms))
@@ -426,7 +428,7 @@ def _records_of(
 
 
 def _archive_entries(play: Play, team: Team, points: PointVerification, level: str) -> t.Iterator[tuple[str, Verified]]:
-    """The archive results for the verification record.
+    """Yield the archive results for the verification record.
 
     A missing key, or trouble of the verifying host, says nothing about an archive.
     """
@@ -445,12 +447,14 @@ def _add_part(summary: Plan, outcome: Outcome[ReadPart], *, check: bool) -> None
         return
     subject = f"Part {read.part} of {read.parts} of {read.repository}"
     if read.problem and not read.is_damaged:
-        summary.failures.append(f"{subject}: NOT VERIFIED: {read.problem} Check the storage, and verify again.")
+        summary.failures.append(
+            say.text(t"{subject}: NOT VERIFIED: {read.problem} Check the storage, and verify again.")
+        )
     elif read.problem:
         remedy = (
             "If a backup ran meanwhile, verify again. Otherwise rely on another copy, and repair this one with restic."
         )
-        summary.failures.append(f"{subject}: NOT GOOD: {read.problem} {remedy}")
+        summary.failures.append(say.text(t"{subject}: NOT GOOD: {read.problem} {remedy}"))
     else:
         summary.lines.append(f"{subject}: {'would be read' if check else 'read, and intact'}")
     if read.warning:
@@ -476,9 +480,8 @@ def _verifications(play: Play, team: Team) -> t.Iterator[Verification]:
     for host, outcome in play.outcomes("found", BackupInfo).items():
         for item in outcome.items if host in team.trusted else ():
             info = item.value.archives[0] if item.value else None
-            if info and info.problem:
-                info = dataclasses.replace(info, problem=info.problem)
-            yield Verification(host, item.loop_item(str), info.problem if info else item.message, info)
+            is_unread = item.error_details.get("program") == "restic" or item.error == TimedOut.kind
+            yield Verification(host, item.loop_item(str), info.problem if info else item.message, info, is_unread)
 
 
 def headline(results: t.Sequence[Verification], level: str) -> str:
@@ -486,9 +489,8 @@ def headline(results: t.Sequence[Verification], level: str) -> str:
 
 
 def verdict(result: Verification) -> str:
-    is_unread = result.info is None and (result.problem or "").startswith("Could not run restic")
-    if is_unread or (result.info and result.info.error == WrongKey.kind):  # the archive may well be sound
-        return f"NOT VERIFIED: {result.problem}"
+    if result.is_unread or (result.info and result.info.error == WrongKey.kind):  # the archive may well be sound
+        return say.text(t"NOT VERIFIED: {result.problem}")
     if not result.good:
         return say.text(t"NOT GOOD: {result.problem}")
     return _describe_drill(result.info.boot) if result.info and result.info.boot else "good"
@@ -507,14 +509,14 @@ def _describe_drill(drill: DrillResult) -> str:
         parts.append("unlock key verified")
     if drill.certificate_reissued:
         parts.append(f"node certificate reissued, it had expired at {drill.certificate_reissued.expired}")
-    return (
-        f"swarm {drill.cluster_id} was test-restored on engine {drill.engine_version} "
-        f"in {total_seconds(drill.steps):.0f} s: {', '.join(parts)}"
+    return say.text(
+        t"{say.swarm(drill.cluster_id)} was test-restored on engine {drill.engine_version} "
+        t"in {total_seconds(drill.steps):.0f} s: {', '.join(parts)}"
     )
 
 
 def _caveat(text: str) -> str:
-    return say.with_severity(f"Warning: {text}", Severity.WARNING)
+    return say.with_severity(t"Warning: {text}", Severity.WARNING)
 
 
 def _notes(result: Verification) -> list[str]:
@@ -525,7 +527,7 @@ def _notes(result: Verification) -> list[str]:
 
 
 def _metrics(results: t.Sequence[Verification], level: str, now: float) -> list[MetricsFile]:
-    """The metrics of the verified archives. A hand-made backup has no creation time, so it produces no metrics."""
+    """Return the metrics of the verified archives. A hand-made backup has no creation time, so it produces no metrics."""
     verified = []
     for result in results:
         info = result.info

@@ -9,6 +9,7 @@ import dataclasses
 import functools
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
 from ....module_utils.results.info import SwarmInfo
@@ -23,7 +24,7 @@ _WITHOUT_ENGINE = ("unreachable", "failed", "daemon_down")
 
 @dataclasses.dataclass(frozen=True)
 class Team:
-    """Hosts that verify one reading of a repository together: those of a swarm, or those that the user has named."""
+    """Hosts that verify the same recovery points together: those of a swarm, or those that the user has named."""
 
     hosts: list[str]
     trusted: list[str]  #: those that may get archives, keys and all data. The first one's settings open the repository
@@ -41,7 +42,7 @@ class Team:
         return self.trusted if self.is_named else [self.lead]
 
     def shares(self, point: Point) -> dict[str, set[str]]:
-        """The IDs of the nodes whose copies each host verifies.
+        """Return the IDs of the nodes whose copies each host verifies.
 
         The point must name a host as the node that it still is: its successor of the same name gets nothing.
         """
@@ -107,8 +108,10 @@ class Teams:
         if spares:
             self.all.append(Team(spares, spares, is_named=True))
         if not self.all:
-            cause = f"only a manager gets an archive, and none takes part ({describe_states(self._infos)})"
-            remedy = "Include a manager, or name a host outside the swarm with -e verify_backup_host=HOST"
+            cause = say.text(t"only a manager gets an archive, and none takes part ({describe_states(self._infos)})")
+            remedy = say.text(
+                t"Include a manager, or name a host outside the swarm with {say.options({'verify_backup_host': 'HOST'})}"
+            )
             raise Refused("verify the backup", cause, remedy)
         wanted = self._play.shared.swarm_archive_cluster_id
         if any(team.cluster_id == wanted for team in self.all if team.cluster_id):
@@ -119,14 +122,14 @@ class Teams:
         for host in hosts:
             info = self._infos[host]
             if info.state in _WITHOUT_ENGINE:
-                self.absent.append(f"{host} verifies no data, because {info.why}")
+                self.absent.append(say.text(t"{host} verifies no data, because {info.why}"))
             else:
                 nodes[host] = info.node_id
         ranked = sorted(managers, key=lambda host: (host not in nodes, self._infos[host].state != "manager"))
         self.all.append(Team(hosts, ranked, cluster_id=cluster_id, nodes=nodes))
 
     def _add_strays(self, managers: list[str], has_unmanaged_workers: bool) -> None:
-        """Handle the managers that are in none of the swarms. After a disaster, blank hosts verify its backups."""
+        """Add a team or a message for each manager that is in none of the swarms. After a disaster, blank hosts verify the backups."""
         swarms = [team.hosts for team in self.all]
         settings = self._play.settings
         blank = []
@@ -136,9 +139,9 @@ class Teams:
             if is_of_other_swarm and info.state != "unreachable":
                 blank.append(host)
             elif is_of_other_swarm or (info.is_silent and has_unmanaged_workers):
-                self.problems.append(f"The swarm of {host}: NOT VERIFIED: {info.why}.")
+                self.problems.append(say.text(t"The swarm of {host}: NOT VERIFIED: {info.why}."))
             else:
-                self.absent.append(f"{host} verifies nothing, because {info.why}")
+                self.absent.append(say.text(t"{host} verifies nothing, because {info.why}"))
         if blank:
             self.all.append(Team(blank, blank))
 
@@ -147,7 +150,7 @@ class Teams:
         return bool(wanted and team.cluster_id and wanted != team.cluster_id)
 
     def _why_worker(self, host: str) -> str:
-        """The evidence that a host is a worker, as a clause. Its own word never proves that it is none."""
+        """Return the evidence that a host is a worker, as a clause. Its own word never proves that it is none."""
         site = self._play.for_host(host).shared
         if is_listed_worker(self._play.groups, site.swarm_managers_group, site.swarm_workers_group, host):
             return f"it is in the group {site.swarm_workers_group}"

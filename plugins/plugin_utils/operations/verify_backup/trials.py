@@ -147,7 +147,7 @@ class Trials:
         self._add(RestoreTrial(copies, service), [mount.copy for mount in mounts], step)
 
     def _mounts(self, task: t.Sequence[tuple[Copy, Use]]) -> list[_TrialMount]:
-        """The mounts of a task at the time of the backup. Of two nested copies, the inner copy provides the data."""
+        """Return the mounts of a task at the time of the backup. Of two nested copies, the inner copy provides the data."""
         by_target: dict[str, _TrialMount] = {}
         # What is mounted on a directory hides its content, so outer mounts come first.
         for copy, use in sorted(task, key=lambda pair: pair[1].target.rstrip("/").count("/")):
@@ -169,7 +169,7 @@ class Trials:
         return list(by_target.values())
 
     def _environment(self, service: str, mounts: t.Sequence[tuple[Copy, Use]]) -> dict[str, str] | None:
-        """The environment that a service's restore command and check command share."""
+        """Return the environment that a service's restore command and check command share."""
         dumped = [use.target for copy, use in mounts if copy.method == "dump" and use.service == service]
         if dumped:
             return scratch_environment(self._play, self._point, service, min(dumped))
@@ -185,7 +185,7 @@ class Trials:
         self.steps.trials.append(dataclasses.replace(step, snapshots=positions))
 
     def _position(self, copy: Copy) -> int:
-        """The index of a copy's snapshot among the steps. Raises Refused."""
+        """Return the index of a copy's snapshot among the steps. Raises Refused."""
         key = (copy.node_id, copy.snapshot)
         if key not in self._positions:
             self.steps.snapshots.append(self._snapshot_step(self._by_snapshot[key]))
@@ -193,7 +193,7 @@ class Trials:
         return self._positions[key]
 
     def _snapshot_step(self, copies: t.Sequence[Copy]) -> SnapshotStep:
-        """The step that restores the snapshot of a copy.
+        """Return the step that restores the snapshot of a copy.
 
         A dump is restored with all its volumes, even if a trial mounts only one. Raises Refused.
         """
@@ -218,7 +218,7 @@ def _by_task(mounts: t.Sequence[tuple[Copy, Use]]) -> list[list[tuple[Copy, Use]
 
 
 def _task_in(source: str, template: str) -> str:
-    """The task-specific part of a volume name. Use.slots is not enough for data that a task has left behind."""
+    """Return the task-specific part of a volume name. Use.slots is not enough for data that a task has left behind."""
     parts = re.split(r"(\{\{.*?\}\})", template.rstrip("/"))
     pattern = ""
     for part in parts:
@@ -233,5 +233,5 @@ def _task_in(source: str, template: str) -> str:
 
 
 def _decisive_copy(copies: t.Sequence[Copy]) -> Copy:
-    """The copy whose image checks a task's data. A dump is checked in the image that restores it."""
+    """Return the copy whose image checks a task's data. A dump is checked in the image that restores it."""
     return max(copies, key=lambda copy: copy.method == "dump")

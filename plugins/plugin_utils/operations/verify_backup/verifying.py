@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of verify_backup that concerns the data of recovery points: what is tried, and what came of it. Pure."""
+"""Decide which data of recovery points is test-restored, and report the results. Pure."""
 
 from __future__ import annotations
 
@@ -61,8 +61,9 @@ class CopyVerdict:
     is_rejected: bool | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: likewise
 
     def __str__(self) -> str:
-        name = f"{self.kind} {self.source} of {self.hostname}{' (LIVE copy)' if self.method == 'live' else ''}"
-        line = f"{name} in recovery point {self.recovery_point}, on {self.host}: {self.outcome}"
+        live = " (LIVE copy)" if self.method == "live" else ""
+        name = say.text(t"{self.kind} {self.source} of {say.node(self.hostname)}{live}")
+        line = say.text(t"{name} in recovery point {self.recovery_point}, on {self.host}: {self.outcome}")
         return say.text(t"{line}: {self.problem}") if self.problem and not self.limitation else line
 
     @property
@@ -71,7 +72,7 @@ class CopyVerdict:
         verdict = _VERDICTS[self.result]
         if self.result == "untested" and not self.problem:
             verdict = "would be read" if self.limitation else "would be restored"
-        return f"{verdict}, with limits: {self.limitation}" if self.limitation else verdict
+        return say.text(t"{verdict}, with limits: {self.limitation}") if self.limitation else verdict
 
 
 class PointVerification:
@@ -126,7 +127,7 @@ class PointVerification:
 
     def _gaps(self, *, is_exact: bool) -> list[str]:
         own = (chosen.point for chosen in self._chosen.chosen if chosen.is_exact == is_exact)
-        return [f"Recovery point {point.id} is INCOMPLETE. {failure}" for point in own for failure in point.failures]
+        return [f"Recovery point {point.id} is INCOMPLETE. " + failure for point in own for failure in point.failures]
 
     @property
     def choices(self) -> list[str]:
@@ -142,7 +143,7 @@ class PointVerification:
         return [copy for copy in self._points[key].copies if key_of(copy) in tried]
 
     def archive_entries(self, path: str, level: str, *, is_good: bool) -> list[tuple[str, Verified]]:
-        """The result of an archive for the record, with the cluster ID. A success is recorded only to clear a failure."""
+        """Return the result of an archive for the record, with the cluster ID. A success is recorded only to clear a failure."""
         chosen = next(choice for choice in self._chosen.chosen if choice.archive == path)
         time = moment_text(self._play.now)
         point = chosen.archive_point or chosen.point.id
@@ -160,13 +161,13 @@ class PointVerification:
         return found
 
     def steps(self, host: str) -> dict[str, VerifySteps]:
-        """A host's options of swarm_data_verify, by cluster ID. Copies that a restore passes over are under CLUSTER/POINT."""
+        """Return a host's options of swarm_data_verify, by cluster ID. Copies that a restore passes over are under CLUSTER/POINT."""
         return {
             key: own.steps for (key, verifier), own in self._trials.items() if verifier == host and own.steps.trials
         }
 
     def verdicts(self) -> list[CopyVerdict]:
-        """A verdict for each copy and verifying host. A host that gave no result has verified nothing."""
+        """Return a verdict for each copy and verifying host. A host that gave no result has verified nothing."""
         found: list[CopyVerdict] = []
         outcomes = self._play.outcomes("tried", DataVerifyResult)
         for (key, host), own in self._trials.items():
@@ -202,6 +203,7 @@ def _verdicts(
 
 
 def _verdict(host: str, point: Point, copy: Copy, trial: RestoreTrial, result: TrialResult) -> CopyVerdict:
+    service = f"service {trial.service}: " if trial.service else ""
     return CopyVerdict(
         host=host,
         cluster_id=point.cluster_id,
@@ -212,16 +214,14 @@ def _verdict(host: str, point: Point, copy: Copy, trial: RestoreTrial, result: T
         source=copy.source,
         method="read-only" if copy.is_optional else copy.method,
         result=result.result,
-        problem=say.text(t"service {trial.service}: {result.problem}")
-        if trial.service and result.problem
-        else result.problem,
+        problem=service + result.problem if result.problem else "",
         limitation=result.limitation,
         is_rejected=result.is_rejected or None,
     )
 
 
 def headline(verdicts: t.Sequence[CopyVerdict]) -> str:
-    """How many copies are good, and how far each was tested."""
+    """Say how many copies are good, and how far each was tested."""
     if not verdicts:
         return "No data was tested"
     results = collections.Counter(verdict.result for verdict in verdicts)
@@ -233,11 +233,11 @@ def headline(verdicts: t.Sequence[CopyVerdict]) -> str:
 
 
 def verdict_lines(verdicts: t.Sequence[CopyVerdict]) -> t.Iterator[str]:
-    """The rows leave a problem to the run's errors, and name the verifying host only if there are several."""
+    """Yield a line with a table row for each verdict. The rows omit the problems, which the run's errors have."""
     has_several_hosts = len({tested.host for tested in verdicts}) > 1
     for verdict in verdicts:
         row = {
-            "NODE": verdict.hostname,
+            "NODE": say.node(verdict.hostname),
             "DATA": f"{verdict.kind} {verdict.source}{' (LIVE copy)' if verdict.method == 'live' else ''}",
             "RECOVERY POINT": verdict.recovery_point,
             "TESTED ON": verdict.host if has_several_hosts else "",
@@ -249,7 +249,7 @@ def verdict_lines(verdicts: t.Sequence[CopyVerdict]) -> t.Iterator[str]:
 def records_of(
     verdicts: t.Iterable[CopyVerdict], now: float, archives: t.Iterable[tuple[str, Verified]] = ()
 ) -> list[VerificationRecord]:
-    """The results to record, by swarm. Results that say nothing about the backup itself are omitted."""
+    """Return the results to record, by swarm. Results that say nothing about the backup itself are omitted."""
     entries = collections.defaultdict(list)
     for cluster_id, entry in archives:
         entries[cluster_id].append(entry)

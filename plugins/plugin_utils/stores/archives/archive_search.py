@@ -127,7 +127,7 @@ def newest_of_each_swarm(listings: t.Iterable[PlaceListing]) -> dict[str, FoundA
 
 
 def locate(listings: t.Sequence[PlaceListing]) -> tuple[ArchiveSource, list[str]]:
-    """Turn to the destinations if the first place lacks the wanted archive. Returns the source, and lines on the choice.
+    """Choose the place of the wanted archive: the first one, or else a destination. Returns the source, and lines on the choice.
 
     If no place has it, the source stays the first, whose error says what it has. Raises Refused if `latest` is ambiguous.
     """
@@ -143,7 +143,7 @@ def locate(listings: t.Sequence[PlaceListing]) -> tuple[ArchiveSource, list[str]
     if len(swarms) == 1 and anywhere[swarms[0]].created > own[swarms[0]].created:
         newer = anywhere[swarms[0]]
         warnings.append(
-            say.warning(f"'latest' is not the newest archive. To take {newer} instead, use {newer.options()}")
+            say.warning(t"'latest' is not the newest archive. To take {newer} instead, use {newer.options()}")
         )
     if swarms or usual.problem or not anywhere:
         return wanted, warnings

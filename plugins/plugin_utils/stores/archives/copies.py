@@ -79,7 +79,7 @@ def allows_become(copy: t.Any) -> bool:
 
 
 def entry_at(copies: t.Sequence[t.Any], index: t.Any) -> Json:
-    """The entry of swarm_copies that the option place names. Raises Refused if any entry is invalid.
+    """Return the entry of swarm_copies that the option place names. Raises Refused if any entry is invalid.
 
     A comma in an address splits it into several entries, of which the later ones look like relative paths.
     """
@@ -90,7 +90,7 @@ def entry_at(copies: t.Sequence[t.Any], index: t.Any) -> Json:
 
 
 def place_options(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
-    """The options of swarm_archive_copy for an entry of swarm_copies."""
+    """Return the options of swarm_archive_copy for an entry of swarm_copies."""
     given = parse_copy_entry(copy, attempted)
     options = {name: value for name, value in given.items() if name not in ("host", "become", "recipients")}
     if "environment" in options:
@@ -99,12 +99,12 @@ def place_options(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
 
 
 def source_options(source: t.Any, attempted: str = "use swarm_copies") -> Json:
-    """The options of swarm_archive_fetch for a place that is described like an entry of swarm_copies."""
+    """Return the options of swarm_archive_fetch for a place that is described like an entry of swarm_copies."""
     return {name: value for name, value in place_options(source, attempted).items() if name in PLACE_ARGUMENTS}
 
 
 def local_path(options: t.Mapping[str, t.Any]) -> str:
-    """The directory to which swarm_archive_copy writes if it runs on the controller; empty for a remote backend."""
+    """Return the directory to which swarm_archive_copy writes if it runs on the controller; empty for a remote backend."""
     if options.get("directory"):
         return str(options["directory"])
     environment = dict(str(assignment).partition("=")[::2] for assignment in options.get("environment") or ())
@@ -139,7 +139,7 @@ def copy_plan(play: Play) -> list[CopyDestination]:
 
 
 def _encrypted_as_in(others: t.Sequence[t.Any], destination: CopyDestination, copy: t.Any) -> CopyDestination:
-    """Give a directory without recipients those that another host of the swarm has in its swarm_copies.
+    """Add the age recipients from another host's swarm_copies to a directory that has none.
 
     If that host lists the same directory, only this entry counts.
     """

@@ -6,12 +6,12 @@
 from __future__ import annotations
 
 import os
-import re
 import typing as t
 
 from ....module_utils import say
 from ....module_utils.archive.manifest import ENCRYPTED
 from ....module_utils.archive.retention import describe_other_series
+from ....module_utils.message import reason_of
 from ....module_utils.results.archive_copy import ArchiveCopyResult
 from ...framework.planning.lines import to_do
 from ...framework.planning.plan import Play
@@ -26,7 +26,7 @@ def copy_results(play: Play, host: str, archive: str) -> list[CopyResult]:
 
 
 def other_series_of_copies(play: Play, host: str) -> dict[str, dict[str, int]]:
-    """The archives that were kept because they belong to other retention series, by destination."""
+    """Return the archives that were kept because they belong to other retention series, by destination."""
     return {target: made.other_series for target, made in _made_copies(play, host) if made.other_series}
 
 
@@ -46,7 +46,7 @@ def password_warnings(play: Play, host: str) -> list[str]:
     for target, made in _made_copies(play, host):
         instructions += describe_left(target, made.not_reencrypted or {})
         if made.password_problem:
-            instructions.append(f"keep the former passwords for the {target}. {made.password_problem}")
+            instructions.append(say.text(t"keep the former passwords for the {target}. {made.password_problem}"))
     return list(map(to_do, instructions))
 
 
@@ -59,13 +59,14 @@ def _made_copies(play: Play, host: str) -> t.Iterator[tuple[str, ArchiveCopyResu
 
 
 def retention_notes(other_series: t.Iterable[tuple[str, t.Mapping[str, int]]]) -> list[str]:
-    """The lines of a report on the archives that retention has left alone in each place."""
+    """Return the report lines on the archives that retention has left alone in each place."""
     lines = [f"{place}: {describe_other_series(series)}" for place, series in other_series]
     if lines:
-        lines.append(
-            "If no schedule uses those rules any more, -e swarm_prune_all_series=true applies this run's rules to "
-            "their archives too, and deletes those that it does not keep."
+        line = say.text(
+            t"If no schedule uses those rules any more, {say.options({'swarm_prune_all_series': 'true'})} applies this run's rules to "
+            t"their archives too, and deletes those that it does not keep."
         )
+        lines.append(line)
     return lines
 
 
@@ -75,7 +76,7 @@ def _result(play: Play, host: str, archive: str, destination: CopyDestination) -
     if cause := _failure_cause(play, host, destination):
         problem = say.text(
             t"Could not copy {name} to {destination.target}: {cause}. It is kept as {archive} on {host}; "
-            t"correct the cause, and run: ansible-playbook quorate.swarm.copy_archive {say.options({'copy_archive_host': host})}"
+            t"correct the cause, and run: {say.playbook('copy_archive', {'copy_archive_host': host})}"
         )
     directory = parse_copy_entry(play.shared.swarm_copies[destination.place]).get("directory")
     if not directory:
@@ -92,5 +93,5 @@ def _failure_cause(play: Play, host: str, destination: CopyDestination) -> str:
         if not items:
             return "the host did not answer"
         if cause := items[destination.place].cause:
-            return re.sub(r"^Could not [^:]*: ", "", cause)
+            return reason_of(cause)
     return ""

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Bring the destinations in swarm_copies up to date from the controller, without a backup."""
+"""Check the destinations in swarm_copies from the controller, and change their passwords, without a backup."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ....module_utils import say
 from ....module_utils.archive.manifest import ENCRYPTED, cluster_of_name
 from ....module_utils.archive.places import Directory
 from ....module_utils.archive.retention import UNRECORDED
@@ -84,9 +85,10 @@ def _update(
         if not former_passwords(settings):
             return
         if not shares_password(entry) and destination.host != "localhost":
-            result.to_do.append(
-                f"if the {destination.target} has a former password, change it with restic key passwd. Only a node opens it."
+            instruction = say.text(
+                t"if the {destination.target} has a former password, change it with {say.command('restic key passwd')}. Only a node opens it."
             )
+            result.to_do.append(instruction)
         elif move_repository(entry, settings, check_mode=check_mode):
             result.changes.append(f"{verb} the {destination.target} to the current password.")
         return

@@ -11,6 +11,7 @@ import subprocess
 import typing as t
 from pathlib import Path
 
+from ....module_utils import say
 from ....module_utils.errors import BadArchive, CopyFailed, Refused, WrongPassword
 from ....module_utils.host.files import translate_os_errors, write_atomically
 from ....module_utils.parsing.text import saved_lines
@@ -41,7 +42,7 @@ def require_pyrage(attempted: str) -> None:
     """Raise Refused if the controller cannot use passwords on archives."""
     if not HAS_PYRAGE:
         cause = "pyrage is not installed on the controller for Ansible's Python interpreter"
-        raise Refused(attempted, cause, "Install it there: pip install pyrage")
+        raise Refused(attempted, cause, t"Install it there: {say.command('pip install pyrage')}")
 
 
 def encrypt(plain: Path, target: Path, password: str) -> None:
@@ -80,7 +81,7 @@ def decrypt(encrypted: Path, target: Path, passwords: t.Sequence[str]) -> str:
 
 @contextlib.contextmanager
 def _take_turns() -> t.Iterator[None]:
-    """Keep the other hosts of the run waiting. Besides the file, scrypt takes 256 MB to 2 GB of memory."""
+    """Let one host of the run at a time encrypt or decrypt. Besides the file, scrypt takes 256 MB to 2 GB of memory."""
     with Path(create_temporary_directory("encryption"), "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
@@ -95,9 +96,10 @@ def _try_password(content: bytes, password: str, attempted: str) -> bytes | None
             if str(error).startswith(_WRONG_PASSWORD):
                 return None
             if not str(error).startswith(_TOO_SLOW):
-                raise BadArchive(attempted, f"it is damaged or cut short ({error})", "Use another copy") from None
+                cause = say.text(t"it is damaged or cut short ({say.quoted(error)})")
+                raise BadArchive(attempted, cause, "Use another copy") from None
     cause = "pyrage finds the controller too slow or too busy to try a password on it"
-    raise CopyFailed(attempted, cause, "Run again, or decrypt it with age --decrypt")
+    raise CopyFailed(attempted, cause, t"Run again, or decrypt it with {say.command('age --decrypt')}")
 
 
 def decrypt_with_identity(encrypted: Path, target: Path, identity: str) -> None:
@@ -111,15 +113,16 @@ def decrypt_with_identity(encrypted: Path, target: Path, identity: str) -> None:
         keys = saved_lines(Path(identity).expanduser().read_bytes())
     except OSError as error:
         remedy = "Correct swarm_archive_age_identity"
-        raise CopyFailed(attempted, f"{identity} cannot be read: {error.strerror}", remedy) from None
+        raise CopyFailed(attempted, t"{identity} cannot be read: {say.quoted(error.strerror)}", remedy) from None
     except UnicodeDecodeError:
         raise damaged from None
     command = ["age", "--decrypt", "--identity", "-", "--output", str(target), str(encrypted)]
     try:
         done = subprocess.run(command, input=keys, capture_output=True, text=True, check=False)
     except OSError as error:
-        raise CopyFailed(attempted, f"age: {error.strerror}", "Install age on the controller") from error
+        raise CopyFailed(attempted, t"age: {say.quoted(error.strerror)}", "Install age on the controller") from error
     if done.returncode and 'reading "-"' in done.stderr:  # the rest of that message may quote the key
         raise damaged
     if done.returncode:
-        raise CopyFailed(attempted, done.stderr.strip(), "Use the identity for which the archive was encrypted")
+        remedy = "Use the identity for which the archive was encrypted"
+        raise CopyFailed(attempted, say.quoted(done.stderr.strip()), remedy)

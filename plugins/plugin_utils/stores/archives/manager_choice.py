@@ -1,12 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which manager of a swarm is backed up, and whether its engine is stopped for that. Pure."""
+"""Choose which manager of a swarm is backed up, and whether its engine is stopped for that. Pure."""
 
 from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.engine.quorum import quorum_health, stop_reasons, stop_warnings
 from ....module_utils.workloads.impact import Event, Impact, impact_of
 from ....module_utils.workloads.node_rules import IN_MAINTENANCE
@@ -80,7 +81,7 @@ def leads_others(info: HostInfo) -> bool:
 
 
 def choose(swarm: Swarm, play: Play) -> ManagerChoice:
-    """Choose among the managers that the user has named in this swarm, or else among all."""
+    """Choose the manager and the method. The candidates are the managers that the user has named, or else all."""
     options = play.options_for(BackupOptions)
     managers = [host for host, info in swarm.infos.items() if info.state == "manager"]
     named = [host for host in options.hosts if host in swarm.infos]
@@ -101,7 +102,7 @@ def choose(swarm: Swarm, play: Play) -> ManagerChoice:
             for candidate in candidates
         ]
         stoppable = [candidate for candidate, objection in zip(candidates, objections, strict=True) if not objection]
-        reason = "; ".join(dict.fromkeys(objections))
+        reason = say.join("; ", dict.fromkeys(objections))
     if options.method == "hot" or not stoppable:
         chosen = min(candidates, key=lambda candidate: candidate.hot_rank)
         return ManagerChoice(dataclasses.replace(swarm, host=chosen.host), "hot", reason)
@@ -128,7 +129,7 @@ def _choose_cold(
 
 
 def _objection(candidate: _BackupCandidate, swarm: Swarm, options: BackupOptions, *, has_peer: bool) -> str:
-    """Why `auto` does not stop a manager; empty when it may."""
+    """Return why `auto` does not stop a manager; empty when it may."""
     host = candidate.host
     info = candidate.info
     health = quorum_health(info.nodes)
@@ -150,14 +151,17 @@ def _objection(candidate: _BackupCandidate, swarm: Swarm, options: BackupOptions
 
 
 def _refusal(candidate: _BackupCandidate, leader: str, *, has_peer: bool) -> str:
-    """Why a manager must not be stopped even on request; empty if it may be stopped."""
+    """Return why a manager must not be stopped even on request; empty if it may be stopped."""
     if candidate.info.unstartable:
-        return f"the engine of {candidate.host} would not start again: {candidate.info.unstartable}"
+        return say.text(t"the engine of {candidate.host} would not start again: {candidate.info.unstartable}")
     if candidate.leads_others and leader == "refuse":
-        return f"{candidate.host} is the leader. To let it step down first, add -e backup_leader=step_down"
+        return say.text(
+            t"{candidate.host} is the leader. To let it step down first, add {say.options({'backup_leader': 'step_down'})}"
+        )
     if candidate.leads_others and leader == "step_down" and not has_peer:
         return f"{candidate.host} is the leader, and no other manager of its swarm is there to promote it again"
     attempted = f"stop {candidate.host}"
     impact = candidate.impact
     refusal = impact.refusal(attempted, prefix=SITE_PREFIX) or impact.loss_refusal(attempted, prefix=SITE_PREFIX)
-    return f"{refusal} For a hot backup, which stops nothing, add -e backup_method=hot" if refusal else ""
+    remedy = say.text(t"For a hot backup, which stops nothing, add {say.options({'backup_method': 'hot'})}")
+    return say.text(t"{refusal} {remedy}") if refusal else ""

@@ -45,7 +45,7 @@ def reencrypt(
     new: str = "",
     check_mode: bool = False,
 ) -> Reencryption:
-    """Give the archives of one swarm the first of the passwords. A kill at any step leaves each with one of them.
+    """Encrypt the archives of one swarm anew with the current password. A kill at any step leaves each with one of the passwords.
 
     Args:
         directory: Where they are.

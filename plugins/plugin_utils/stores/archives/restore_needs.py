@@ -1,12 +1,13 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lines of a backup's report on what a restore needs that is not in the backup. Pure."""
+"""Word the report lines on the keys and passwords that a restore needs. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.parsing.destinations import shares_password
 from ....module_utils.results.manifest import Manifest
 from ...framework.planning.plan import Play
@@ -24,10 +25,13 @@ def unlock_key_lines(play: Play, manifest: Manifest | None) -> t.Iterator[str]:
     elif play.shared.swarm_escrow_program:
         advice = "Make sure that the escrow can be read without the controller"
     else:
-        advice = "Keep the output of docker swarm unlock-key outside the swarm and the controller"
-    yield (
-        f"A restore of swarm {manifest.cluster.id} needs the unlock key {needed_key(manifest)}, which is not in the "
-        f"backup. {advice}"
+        advice = say.text(
+            t"Keep the output of {say.command('docker swarm unlock-key')} outside the swarm and the controller"
+        )
+    key = say.key(needed_key(manifest)) if manifest.unlock_key_fingerprint else needed_key(manifest)
+    yield say.text(
+        t"A restore of {say.swarm(manifest.cluster.id)} needs the unlock key {key}, which is not in the "
+        t"backup. {advice}"
     )
 
 

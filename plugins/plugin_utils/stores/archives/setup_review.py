@@ -13,6 +13,7 @@ import typing as t
 from ....module_utils import say
 from ....module_utils.errors import SwarmError
 from ....module_utils.listing import size_text
+from ....module_utils.message import reason_of
 from ....module_utils.restic.restic_program import ResticFailed
 from ...framework.settings.backup_password import FORMER_PASSWORDS, missing_password
 from ...framework.settings.resolver import Settings
@@ -46,10 +47,10 @@ def review_setup(settings: Settings, *, check_mode: bool) -> SetupReview:
             _review_repository(review, repository, usable, check_mode=check_mode)
         except SwarmError as error:
             is_anonymous = isinstance(repository, Repository) and isinstance(error, ResticFailed)
-            problems.append(f"{repository}: {error}" if is_anonymous else str(error))
+            problems.append(say.text(t"{repository}: {error}") if is_anonymous else str(error))
     # The command that makes a password is long, and is needed once.
-    remedy = missing_password("").remedy
-    lacking = [problem for problem in problems if remedy in problem]
+    reason = reason_of(str(missing_password("")))
+    lacking = [problem for problem in problems if reason_of(problem) == reason]
     problems = [problem for problem in problems if problem not in lacking] + lacking[:1]
     if settings.get(FORMER_PASSWORDS):
         review.failures += problems
@@ -92,7 +93,7 @@ def _review_repository(
 
 
 def _upgrade_steps(catalog: Catalog) -> t.Iterator[str]:
-    """Say what a repository needs whose data was stored before each host had a store of its own."""
+    """Yield the upgrade steps for a repository from before each host had a store of its own."""
     repository = catalog.repository
     points = catalog.listed()
     if not points or recorded_stores(catalog.last_listing or ()):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The encrypted and decrypted forms of archives that pass through the controller. A run makes each of them once."""
+"""Encrypt and decrypt the archives that pass through the controller, each once in a run."""
 
 from __future__ import annotations
 

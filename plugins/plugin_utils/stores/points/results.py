@@ -81,6 +81,7 @@ class CopyOutcome:
     copied: list[str] = dataclasses.field(default_factory=list)  #: IDs of points, newest first
     removed: list[str] = dataclasses.field(default_factory=list)
     lines: list[str] = dataclasses.field(default_factory=list)  #: on retention, the sheet and risks
+    sheet_line: str = ""  #: the one among them that says where the recovery sheet is
     problems: list[str] = dataclasses.field(default_factory=list)
 
 

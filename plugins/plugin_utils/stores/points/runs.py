@@ -30,7 +30,7 @@ class Run:
 
 
 def this_run(operation: str, infos: HostInfos) -> Run:
-    """This run, which takes over the locks of those that have ended. Its ID is that of the process ansible-playbook."""
+    """Describe this run, which takes over the locks of runs that have ended. Its ID is that of the process ansible-playbook."""
     process = multiprocessing.parent_process() or multiprocessing.current_process()
     ended = sorted({holder.id for holder in _holders(infos).values() if _has_ended(holder.id)})
     controller = f"process {process.pid} on {socket.gethostname()}"
@@ -38,7 +38,7 @@ def this_run(operation: str, infos: HostInfos) -> Run:
 
 
 def overlap(run: Run, infos: HostInfos, attempted: str) -> Refused | None:
-    """The refusal if another run has a data lock on these hosts. Two backups take turns on each host instead."""
+    """Return the refusal if another run has a data lock on these hosts. Two backups take turns on each host instead."""
     for host, holder in _holders(infos).items():
         ongoing = Ongoing.REPLACING if holder.operation in ("restore_data", "move_data") else Ongoing.READING
         if holder.id not in (run.id, *run.replaces) and is_refused(Operation(run.operation), ongoing):
@@ -51,7 +51,7 @@ def _holders(infos: HostInfos) -> dict[str, Holder]:
 
 
 def _process_table() -> str:
-    """An ID of the PID namespace, which is equal for all processes of one boot and one container."""
+    """Return an ID of the PID namespace, which is equal for all processes of one boot and one container."""
     parts = [socket.gethostname()]
     with contextlib.suppress(OSError):
         parts += [Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii"), os.readlink("/proc/self/ns/pid")]

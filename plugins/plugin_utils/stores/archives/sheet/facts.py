@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the recovery sheet says of the swarm itself. A planner derives it, and passes it to the step that stores a backup."""
+"""Collect the facts on the swarm for the recovery sheet. A planner passes them to the step that stores a backup."""
 
 from __future__ import annotations
 
@@ -66,5 +66,5 @@ def facts_of(play: Play, swarm: Swarm, manifest: Manifest, stores: t.Mapping[str
 
 
 def needed_key(manifest: Manifest) -> str:
-    """The fingerprint of the unlock key that opens an archive; empty if it needs none."""
+    """Return the fingerprint of the unlock key that opens an archive; empty if it needs none."""
     return manifest.unlock_key_fingerprint or ("of that time" if manifest.autolock else "")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The text of the recovery sheet. Everything but the commands is a comment, and pasting all of it restores nothing."""
+"""Write the recovery sheet. Everything but the commands is a comment, and pasting all of it restores nothing."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _BY_HAND = (
 
 
 def recovery_sheet(facts: Json | None, settings: Settings, readiness: Readiness | None = None) -> str:
-    """The sheet for the SwarmFacts in the option of a task; empty without them."""
+    """Return the sheet for the SwarmFacts in the option of a task; empty without them."""
     return _SheetPage(decode(SwarmFacts, facts, "sheet"), Site.of(settings)).text(readiness) if facts else ""
 
 
@@ -72,13 +72,13 @@ class _SheetPage:
         self._has_vault = any(secret.is_variable for secret in self._secrets)
 
     def text(self, readiness: Readiness | None) -> str:
-        """The text of the sheet. It has no date, so that it changes only when it should be printed again."""
+        """Return the text of the sheet. It has no date, so that it changes only when it should be printed again."""
         parts = [self._head(), self._secrets_part(), self._inventory(), self._commands()]
         if self._site.repositories:
             parts.append(self._by_hand())
         if readiness:
             parts.append(_readiness_part(readiness))
-        text = say.join("\n\n", (say.join("\n", map(printable, lines)) for lines in parts))
+        text = "\n\n".join("\n".join(map(printable, lines)) for lines in parts)
         return re.sub("[\u2028\u2029]", " ", text) + "\n"  # line breaks for YAML
 
     def _head(self) -> t.Iterator[str]:
@@ -157,7 +157,7 @@ class _SheetPage:
         yield f'play() {{ ansible-playbook -i inventory.yml{vault} "$@"; }}'
         lost = say.options({"restore_lost_managers": ",".join(node.address for node in self._managers)})
         yield 'restore() { play quorate.swarm.restore "$@" -e restore_move_address=true \\'
-        yield say.text(t"  {lost}; }}")
+        yield f"  {lost}; }}"
         yield "play quorate.swarm.prepare  # if restic is too old, add -e prepare_restic=official"
         sources = list(self._archive_sources())
         if self._site.repositories:
@@ -167,10 +167,10 @@ class _SheetPage:
             yield "# latest takes the newest good copy of each volume, also from incomplete points. Read the plan's warnings."
             sources.insert(0, "-e swarm_recovery_point=latest")
         for source in sources[:1]:
-            yield say.text(t"restore {source}")
-            yield say.text(t"# If the plan is right: restore {source} -e restore_confirmed=true")
+            yield f"restore {source}"
+            yield f"# If the plan is right: restore {source} -e restore_confirmed=true"
         for source in sources[1:]:
-            yield from _comment(say.text(t"Or, without volume data: restore {source}"))
+            yield from _comment(f"Or, without volume data: restore {source}")
         yield "# 5. Set up the escrow, the backups and their schedule again: docs/runbooks/controller_lost.md"
 
     def _by_hand(self) -> t.Iterator[str]:
@@ -180,7 +180,7 @@ class _SheetPage:
             yield from _comment(f"The stores of the hosts: {', '.join(stores)}")
 
     def _archive_sources(self) -> t.Iterator[str]:
-        """The arguments that restore from each copy of archives; those on the lost controller come last."""
+        """Yield the arguments that restore from each copy of archives; those on the lost controller come last."""
 
         def is_on_controller(reading: t.Mapping[str, str]) -> bool:
             return reading["swarm_archive_on"] == "localhost" and "swarm_backup_directory" in reading

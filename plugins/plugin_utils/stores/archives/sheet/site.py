@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the recovery sheet says of the destinations of backups. Each secret is replaced by a name."""
+"""Describe the destinations of backups for the recovery sheet. Each secret is replaced by a name."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ class Site:
 
     @contextlib.contextmanager
     def _reading(self, what: str) -> t.Iterator[None]:
-        """Tolerate an error while a setting is read.
+        """Record a setting as unreadable if the block fails.
 
         A setting of another playbook may be in a vault that this run cannot open.
         """

@@ -28,7 +28,7 @@ _NAME = re.compile(r"[0-9a-f]{64}")
 
 
 def files_of(repository: Path, kind: str) -> t.Iterator[tuple[Path, os.stat_result]]:
-    """The packs, index files, snapshots, locks or keys. Those that another restic removes meanwhile are left out."""
+    """Yield the packs, index files, snapshots, locks or keys, each with its status. Those that another restic removes meanwhile are left out."""
     for directory, dummy, names in os.walk(repository / kind):
         for name in filter(_NAME.fullmatch, names):
             with contextlib.suppress(FileNotFoundError):
@@ -36,7 +36,7 @@ def files_of(repository: Path, kind: str) -> t.Iterator[tuple[Path, os.stat_resu
 
 
 def damaged_files(repository: Path, kind: str, *, written_since: float = -math.inf) -> list[Path]:
-    """The files that are empty, or were written since the given time and do not match the SHA-256 in their name."""
+    """Return the files that are empty, or were written since the given time and do not match the SHA-256 in their name."""
     found = []
     for path, status in files_of(repository, kind):
         if status.st_size == 0 or (status.st_mtime >= written_since and _differs_from_its_name(path)):

@@ -19,10 +19,11 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-from .....module_utils.errors import CopyFailed, Refused, SwarmError
+from .....module_utils import say
+from .....module_utils.errors import CopyFailed, Refused, SwarmError, error_text
 from .....module_utils.host.disk import sync_directory
 from .....module_utils.host.file_lock import try_lock
-from .....module_utils.listing import size_text
+from .....module_utils.listing import counted, size_text
 from .....module_utils.restic.proof import NO_SPACE
 from .....module_utils.restic.restic_program import REBUILD_INDEX, ResticFailed, ResticProgram, parse_reply
 from .damaged_files import INDEX, LOCKS, PACKS, SNAPSHOTS, damaged_files, files_of
@@ -61,17 +62,17 @@ class RepositoryFull(SwarmError):
 
 def full_disk(path: Path, detail: str) -> RepositoryFull:
     free = _free(path)
-    cause = f"its disk is full ({size_text(free)} free; {detail})"
+    cause = say.text(t"its disk is full ({size_text(free)} free; {detail})")
     return RepositoryFull(f"write to {path} on the controller", cause, free=free)
 
 
 def nearest_existing(path: Path) -> Path:
-    """The directory itself, or the ancestor in which it would be created."""
+    """Return the directory if it exists, and otherwise its nearest existing parent."""
     return next(ancestor for ancestor in (path, *path.parents) if os.path.exists(ancestor))
 
 
 def require_room(path: Path, *, check_mode: bool = False) -> None:
-    """Before a backup: create the reserve, and raise RepositoryFull if next to nothing is free besides it."""
+    """Create the reserve file before a backup. Raises RepositoryFull if next to nothing is free besides it."""
     if not path.is_dir():
         return
     with _take_turn(path):
@@ -152,12 +153,12 @@ def _full_disk_named(path: Path) -> t.Iterator[None]:
     except OSError as error:
         if error.errno not in (errno.ENOSPC, errno.EDQUOT) or _free(path) >= _LEAST_FREE:  # it may be another disk
             raise
-        raise full_disk(path, str(error.strerror)) from error
+        raise full_disk(path, say.quoted(error.strerror)) from error
     except ResticFailed as error:
         reason = NO_SPACE.search(error.messages)
         if not reason or str(path) not in error.messages:
             raise
-        raise full_disk(path, f"could not {error.attempted}: {reason[0]}") from error
+        raise full_disk(path, say.text(t"could not {error.attempted}: {say.quoted(reason[0])}")) from error
 
 
 # -- uploads, and what they leave behind -------------------------------------------------------------------------------
@@ -165,7 +166,7 @@ def _full_disk_named(path: Path) -> t.Iterator[None]:
 
 @contextlib.contextmanager
 def register_upload(path: Path, store: str) -> t.Iterator[None]:
-    """Keep tidy() away while a node writes, and record the upload for it. Raises SwarmError or OSError."""
+    """Record a node's upload for tidy(), and keep that from running during the block. Raises SwarmError or OSError."""
     if _free(path) < _LEAST_FREE:
         raise full_disk(path, f"an upload needs more than {size_text(_LEAST_FREE)}")
     with _upload_lock(path) as lock:
@@ -215,7 +216,7 @@ def tidy(path: Path, restic_of: t.Callable[[str], ResticProgram]) -> list[str]:
                 if _outdated_mark(path / store).exists():
                     _rebuild_index(path / store, restic_of(store))
     except (OSError, SwarmError) as error:
-        warnings.append(f"The repair of {path} after a failed upload is not finished: {error}")
+        warnings.append(say.text(t"The repair of {path} after a failed upload is not finished: {error_text(error)}"))
     return warnings
 
 
@@ -229,7 +230,8 @@ def repair_points_index(path: Path, points: t.Callable[[], ResticProgram]) -> li
             points().run_once(["unlock", "--quiet"])
             points().run_once([*REBUILD_INDEX, "--quiet"])
     except (OSError, SwarmError) as error:
-        return [f"The index of {repository} may be corrupt, and was not rebuilt. The next run tries again. {error}"]
+        problem = f"The index of {repository} may be corrupt, and was not rebuilt. The next run tries again."
+        return [say.text(t"{problem} {error_text(error)}")]
     return [f"Rebuilt the index of {repository}, because one of its files was corrupt. Check that disk"]
 
 
@@ -264,9 +266,7 @@ def _clear_failed_uploads(
     count = len(indexed) + len(others)
     if not count:
         return []
-    return [
-        f"Removed {count} damaged file{'' if count == 1 else 's'} from {repository}, which an interrupted upload had left"
-    ]
+    return [f"Removed {counted(count, 'damaged file')} from {repository}, which an interrupted upload had left"]
 
 
 def _bytes_since(repository: Path, time: float) -> int:

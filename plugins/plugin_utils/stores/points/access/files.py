@@ -107,7 +107,7 @@ class RestFiles:
         return other
 
     def ask(self, method: str, path: str, headers: t.Mapping[str, str], body: t.Any = None) -> t.Any:
-        """Return the response of the server, whatever its status."""
+        """Send a request, and return the response, whatever its status."""
         request = urllib.request.Request(f"{self._url}/{path}", body, dict(headers), method=method)
         if self._login:
             request.add_unredirected_header("Authorization", self._login)

@@ -22,6 +22,7 @@ import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
 
+from .....module_utils import say
 from .....module_utils.address import LOOPBACK
 from .....module_utils.errors import Refused
 
@@ -37,10 +38,10 @@ _ARGUMENTS = ("ssh_args", "ssh_common_args", "ssh_extra_args")
 #: A directory in which the path of a socket is short enough, and needs no quoting.
 _SUITS_A_SOCKET = re.compile(r"[\w/.-]{1,50}", re.ASCII)
 _WHEN_INPUT_ENDS = 'read -r line; exec "$@"'
-_ADD_EXCEPTION = (
-    'printf "%s\\n" "" "Match User $(id -un)" "DisableForwarding no" "AllowTcpForwarding remote" '
-    f'"PermitListen {LOOPBACK}:*" "AllowAgentForwarding no" "AllowStreamLocalForwarding no" "X11Forwarding no" '
-    "| sudo tee -a /etc/ssh/sshd_config && sudo sshd -t"
+_ADD_EXCEPTION = say.command(
+    t'printf "%s\\n" "" "Match User $(id -un)" "DisableForwarding no" "AllowTcpForwarding remote" '
+    t'"PermitListen {LOOPBACK}:*" "AllowAgentForwarding no" "AllowStreamLocalForwarding no" "X11Forwarding no" '
+    t"| sudo tee -a /etc/ssh/sshd_config && sudo sshd -t"
 )
 
 
@@ -100,7 +101,7 @@ def _ended_afterwards(connection: t.Any, socket: str) -> t.Iterator[None]:
 
 @contextlib.contextmanager
 def keep_alive(connection: t.Any) -> t.Iterator[None]:
-    """Let new ssh connections survive a firewall's idle limit, and end when the node is gone. The user's values win."""
+    """Enable keepalives for new ssh connections, so that they survive a firewall's idle limit and notice a lost node. The user's values win."""
     if connection.transport.rpartition(".")[2] != "ssh":
         yield
         return
@@ -162,9 +163,9 @@ def _forward(connection: t.Any, socket: str, direction: str, address: str, port:
     raise Refused(
         "reach swarm_data_repository from this node",
         "its sshd refuses to forward a port",
-        "See sshd -T for AllowTcpForwarding and DisableForwarding. A key with restrict in authorized_keys also needs "
-        "port-forwarding. Give each node its own access to a backend, as node_environment, or add a narrow exception. "
-        f"For that, run this on the node as Ansible's user, and then reload sshd: {_ADD_EXCEPTION}",
+        t"See sshd -T for AllowTcpForwarding and DisableForwarding. A key with restrict in authorized_keys also needs "
+        t"port-forwarding. Give each node its own access to a backend, as node_environment, or add a narrow exception. "
+        t"For that, run this on the node as Ansible's user, and then reload sshd: {_ADD_EXCEPTION}",
     )
 
 
@@ -186,7 +187,7 @@ def _request(connection: t.Any, socket: str, *command: str) -> str:
 
 @contextlib.contextmanager
 def _prepend_ssh_options(connection: t.Any, options: t.Sequence[str], *, keep_jump: bool = True) -> t.Iterator[None]:
-    """Let these options of ssh override the user's. ssh refuses -J beside a ProxyCommand."""
+    """Put these ssh options before the user's during the block. ssh refuses -J beside a ProxyCommand."""
     before = {name: connection.get_option(name) or "" for name in _ARGUMENTS}
     for name, text in before.items():
         words = [word for option in options for word in ("-o", option)] if name == _ARGUMENTS[0] else []

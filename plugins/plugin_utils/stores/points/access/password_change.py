@@ -24,14 +24,14 @@ from .restic_format import file_name, key_file, store_keys
 
 
 def change_plain_password(repository: Repository, *, check_mode: bool) -> bool:
-    """Move the restic repository that is at the location itself. Returns whether it was or would be moved. Raises SwarmError."""
+    """Change the password of a plain restic repository. Returns whether that was needed. Raises SwarmError."""
     return _change(repository, "", list, check_mode=check_mode)
 
 
 def change_password(
     repository: Repository, stores: t.Callable[[], t.Iterable[str]], others: t.Iterable[Repository], *, check_mode: bool
 ) -> bool:
-    """Move `points` and all stores, and then delete a password file among them. Returns and raises as above.
+    """Change the password of `points` and all stores, and then delete a password file among them. Returns and raises as above.
 
     `others` are the further repositories of the site, which may depend on that file.
     """
@@ -79,7 +79,7 @@ def _change(repository: Repository, last: str, stores: t.Callable[[], t.Iterable
 
 
 def _add_key(repository: Repository, files: RepositoryFiles, part: str) -> None:
-    """Give a part its keys with the current password, which stock restic can use, and see restic open it."""
+    """Add keys for the current password that stock restic can use, and check that restic opens the part with them."""
     current = repository.with_password(repository.given_password)
     present = keys_opened(files, part, [current.password], quick=False)
     master = next(iter((present or keys_opened(files, part, repository.earlier_passwords)).values()), None)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Give a restic repository in a directory a key that opens without the half second of scrypt.
+"""Add a key to a restic repository in a directory, with which it opens without the half second of scrypt.
 
 Its password is derived from the user's with scrypt, so it needs no second stretching. restic's own key stays beside it.
 """

@@ -13,6 +13,7 @@ import subprocess
 import typing as t
 import urllib.parse
 
+from .....module_utils import say
 from .....module_utils.errors import Refused
 from .....module_utils.restic.restic_program import RCLONE_NOT_FOUND
 from .repository import Repository
@@ -34,7 +35,7 @@ class Remote:
 
 
 def remote_of(repository: Repository, name: str) -> Remote:
-    """The rclone remote for an entry at the top of a repository in one of BACKENDS. Raises Refused."""
+    """Return the rclone remote for an entry at the top of a repository in one of BACKENDS. Raises Refused."""
     place = repository.address(name).partition(":")[2]
     environment = repository.controller_environment
     if repository.backend == "rclone":
@@ -79,7 +80,7 @@ def _logs_in(remote: Remote) -> bool:
 
 
 def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[str, str]]:
-    """The path and the settings for rclone. Both programs read the credentials from the variables AWS_*."""
+    """Return the path and the settings for rclone. Both programs read the credentials from the variables AWS_*."""
     url = urllib.parse.urlsplit(place if re.match("https?://", place) else f"https://{place.lstrip('/')}")
     settings = {"type": "s3", "env_auth": "true", "no_check_bucket": "true"}
     # After an upload, rclone would ask for the version that it has stored. R2 and keys without s3:GetObjectVersion refuse.
@@ -95,7 +96,7 @@ def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[
 
 
 def _cloud_settings(backend: str, bucket: str, environment: t.Mapping[str, str]) -> dict[str, str]:
-    """The settings for rclone, from the variables in which restic expects the credentials of b2, azure, gs or swift."""
+    """Return the settings for rclone, from the variables in which restic expects the credentials of b2, azure, gs or swift."""
     variable = collections.defaultdict(str, environment)
     if backend == "b2":
         settings = {"type": "b2", "account": variable["B2_ACCOUNT_ID"], "key": variable["B2_ACCOUNT_KEY"]}
@@ -119,7 +120,7 @@ def _cloud_settings(backend: str, bucket: str, environment: t.Mapping[str, str])
 
 
 def _sftp_remote(place: str) -> tuple[str, dict[str, str], list[str]]:
-    """The path, the settings and the keys for rclone. restic runs ssh, so its configuration says how to log in."""
+    """Return the path, the settings and the keys for rclone. restic runs ssh, so its configuration says how to log in."""
     if place.startswith("//"):
         url = urllib.parse.urlsplit(place)
         user = url.username
@@ -146,7 +147,8 @@ def _sftp_remote(place: str) -> tuple[str, dict[str, str], list[str]]:
 def _ssh_configuration(arguments: t.Sequence[str]) -> dict[str, list[str]]:
     done = subprocess.run(["ssh", "-G", *arguments], capture_output=True, text=True, check=False)
     if done.returncode:
-        raise Refused("read the configuration of ssh", done.stderr.strip(), "Correct the address of the repository")
+        remedy = "Correct the address of the repository"
+        raise Refused("read the configuration of ssh", say.quoted(done.stderr.strip()), remedy)
     config: dict[str, list[str]] = {}
     for line in done.stdout.splitlines():
         name, dummy, value = line.partition(" ")

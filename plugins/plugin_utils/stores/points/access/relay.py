@@ -14,6 +14,7 @@ import secrets
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.errors import CopyFailed
 from . import rclone_remote
 from .damaged_files import without_damaged_index
@@ -25,7 +26,7 @@ from .server import Server, address_of, serve_repository
 
 @contextlib.contextmanager
 def open_files(repository: Repository, attempted: str) -> t.Iterator[RepositoryFiles]:
-    """Give the controller the files at the top of a repository. Raises SwarmError, also for an OSError of the block."""
+    """Open the files at the top of a repository on the controller. Raises SwarmError, also for an OSError of the block."""
     rclone = None
     try:
         with contextlib.ExitStack() as stack:
@@ -35,8 +36,8 @@ def open_files(repository: Repository, attempted: str) -> t.Iterator[RepositoryF
                 files, rclone = _rest_files(stack, repository, "", is_append_only=False)
                 yield files
     except OSError as error:
-        logged = f" (rclone logged: {rclone.last_error})" if rclone and rclone.last_error else ""
-        raise CopyFailed(attempted, f"{error}{logged}", _remedy(repository)) from error
+        logged = say.text(t" (rclone logged: {say.quoted(rclone.last_error)})") if rclone and rclone.last_error else ""
+        raise CopyFailed(attempted, t"{say.quoted(error)}{logged}", _remedy(repository)) from error
 
 
 @contextlib.contextmanager
@@ -57,7 +58,7 @@ def run_relay(repository: Repository, store: str, password: str, offer: Offer | 
 
 
 def require_readable(repository: Repository) -> None:
-    """Read a repository's config as for a node, because that takes another client than restic. Raises SwarmError."""
+    """Check that the relay can read a repository, since it uses another client than restic. Raises SwarmError."""
     attempted = "read it through the controller, as a restore would"
     password = secrets.token_hex(16)
     try:
@@ -69,7 +70,7 @@ def require_readable(repository: Repository) -> None:
     except CopyFailed as error:
         raise CopyFailed(attempted, error.cause, _remedy(repository)) from error
     except OSError as error:
-        raise CopyFailed(attempted, str(error), _remedy(repository)) from error
+        raise CopyFailed(attempted, say.quoted(error), _remedy(repository)) from error
 
 
 def _remedy(repository: Repository) -> str:

@@ -12,6 +12,7 @@ import re
 
 from ansible.errors import AnsibleError
 
+from .....module_utils import say
 from .....module_utils.errors import Refused, SwarmError
 from ....framework.runtime.execution_environment import is_execution_environment
 from ....framework.settings.resolver import Settings
@@ -81,7 +82,7 @@ def has_data_repository(settings: Settings) -> bool:
 
 
 def main_repository(settings: Settings) -> Repository:
-    """The repository that backups write to. Raises Refused."""
+    """Return the repository that backups write to. Raises Refused."""
     if not settings.get(MAIN) and is_execution_environment(settings.variables):
         remedy = "Set it to a dictionary with repository, such as s3:HOST/BUCKET"
         raise Refused(f"use {MAIN}", "it is not set", remedy)
@@ -89,7 +90,7 @@ def main_repository(settings: Settings) -> Repository:
 
 
 def other_repositories(settings: Settings, used: Repository) -> list[Repository]:
-    """The valid entries of swarm_data_copies, apart from the one in use. None if they are in a vault that is not open."""
+    """Return the valid entries of swarm_data_copies, apart from the one in use; none if they are in a vault that is not open."""
     try:
         parsed = [entry.parsed for entry in copies_of(settings, used)]
     except AnsibleError, SwarmError:
@@ -98,7 +99,7 @@ def other_repositories(settings: Settings, used: Repository) -> list[Repository]
 
 
 def all_other_repositories(settings: Settings, used: Repository) -> list[Repository]:
-    """Like other_repositories(), and with the main repository if that is valid and not in use."""
+    """Return other_repositories(), and the main repository if that is valid and not in use."""
     others = other_repositories(settings, used)
     with contextlib.suppress(AnsibleError, SwarmError):
         main = main_repository(settings)
@@ -108,7 +109,7 @@ def all_other_repositories(settings: Settings, used: Repository) -> list[Reposit
 
 
 def repository_in_use(settings: Settings) -> Repository:
-    """The copy that swarm_data_use_copy names, or else the main repository. Raises Refused."""
+    """Return the copy that swarm_data_use_copy names, or else the main repository. Raises Refused."""
     wanted = str(settings.get(USE_COPY) or "").strip()
     if not wanted:
         return main_repository(settings)
@@ -117,6 +118,6 @@ def repository_in_use(settings: Settings) -> Repository:
         if wanted in names:
             return copies[names.index(wanted)].repository
     known = ", ".join(f"{entry.number} ({entry.label})" for entry in copies)
-    invalid = " ".join(str(entry.parsed) for entry in copies if isinstance(entry.parsed, SwarmError))
-    remedy = f"Use the number or the name of one of: {known}. {invalid}".strip(". ") if copies else f"Set {COPIES}"
-    raise Refused(f"use {USE_COPY}", f"{COPIES} has no such entry", remedy)
+    invalid = say.join(" ", (str(entry.parsed) for entry in copies if isinstance(entry.parsed, SwarmError)))
+    remedy = say.text(t"Use the number or the name of one of: {known}. {invalid}").strip(". ")
+    raise Refused(f"use {USE_COPY}", f"{COPIES} has no such entry", remedy if copies else f"Set {COPIES}")

@@ -15,7 +15,6 @@ import hashlib
 import math
 import os
 import re
-import shlex
 import typing as t
 from pathlib import Path
 
@@ -122,7 +121,7 @@ class Repository:
 
     @classmethod
     def parse(cls, value: t.Any, variable: str = MAIN, settings: Settings | None = None) -> Repository:
-        """Read a path or a dictionary, the files that it names, and the passwords of the settings. Raises Refused."""
+        """Parse a path or a dictionary, and read its files and the passwords in the settings. Raises Refused."""
         attempted = f"use {variable}"
         given = _parsed(value, attempted)
         unknown = sorted(given.keys() - _KEYS)
@@ -188,7 +187,7 @@ class Repository:
         return file if self.is_directory and os.path.lexists(file) else None
 
     def address(self, part: str) -> str:
-        """Where restic on the controller finds POINTS or a store. The empty part is the location itself."""
+        """Return the controller's restic address for POINTS or a store. The empty part is the location itself."""
         return _address(self.location, part)
 
     def require_password(self) -> None:
@@ -207,7 +206,7 @@ class Repository:
     def require_points(self) -> None:
         """Raise Refused for a directory that no backup has used. restic would advise to run restic init."""
         if self.is_directory and not Path(self.location, POINTS).exists():
-            remedy = f"Correct {self.variable}, or make the first backup: ansible-playbook quorate.swarm.backup_data"
+            remedy = say.text(t"Correct {self.variable}, or make the first backup: {say.playbook('backup_data')}")
             raise Refused(f"use {self.variable}", f"{self.location} on the controller has no recovery points", remedy)
 
     def create_directory(self) -> None:
@@ -215,10 +214,10 @@ class Repository:
             Path(self.location).mkdir(mode=0o700, parents=True, exist_ok=True)
         except OSError as error:
             remedy = "Choose a directory that the user who runs Ansible can write"
-            raise Refused(f"create {self.location} on the controller", str(error.strerror), remedy) from error
+            raise Refused(f"create {self.location} on the controller", say.quoted(error.strerror), remedy) from error
 
     def add_quick_keys(self) -> None:
-        """Let restic open POINTS and VOLUMES of a directory without stretching a password again."""
+        """Add the keys with which restic opens POINTS and VOLUMES of a directory without stretching a password again."""
         for part in (POINTS, VOLUMES) if self.is_directory else ():
             password = derive_password(self.password, part)
             restic = self.restic(part).with_timeout(OPEN_TIMEOUT)
@@ -252,13 +251,13 @@ class Repository:
         return False
 
     def with_password(self, password: str) -> Repository:
-        """The same repository, which tries no other password."""
+        """Return this repository with one fixed password."""
         other = dataclasses.replace(self)
         vars(other)["password"] = password
         return other
 
     def password_of(self, part: str) -> str:
-        """The password of a store, or the user's for any other part."""
+        """Return the password of a store, or the user's for any other part."""
         return derive_password(self.password, part) if part.startswith(VOLUMES) else self.password
 
     @property
@@ -267,45 +266,46 @@ class Repository:
         return {**_credentials(os.environ), "TZ": "UTC", **self.environment}
 
     def restic(self, part: str) -> ResticProgram:
-        """restic on the controller."""
+        """Return the controller's restic for POINTS or a store."""
         return self._program(self._restic_environment(part), self._limits, self.index_repair(part))
 
     def index_repair(self, *parts: str) -> str:
-        """Instructions that end with the command which rebuilds the index of POINTS or of stores. They have no secret."""
+        """Return instructions that end with the command which rebuilds the index of POINTS or of stores. They have no secret."""
         file = self.password_file or ("" if self.given_password else os.path.join(self.location, PASSWORD_FILE))
         steps = [] if file else ["Export the repository's password as PASSWORD."]
         if not self.local_path:
             steps.append("Give restic the credentials of the backend.")
         commands = []
         for part in parts:
-            password = f"cat {shlex.quote(file)}" if file else "printenv PASSWORD"
+            password = say.command(t"cat {file}" if file else "printenv PASSWORD")
             if part.startswith(VOLUMES):
-                password += f" | python3 -c '{_DERIVE}' 'quorate.swarm {part}'"
-            restic = shlex.join(["restic", "-r", public_address(self.address(part)), *REBUILD_INDEX])
-            commands.append(f"RESTIC_PASSWORD=$({password}) {restic}")
+                password = say.command(t"{password} | python3 -c {_DERIVE} {f'quorate.swarm {part}'}")
+            restic = say.words(["restic", "-r", public_address(self.address(part)), *REBUILD_INDEX])
+            commands.append(say.command(t"RESTIC_PASSWORD=$({password}) {restic}"))
         # The shell comment keeps the rest of a message out of the pasted command.
-        return " ".join([*steps, f"Run on the controller: {' && '.join(commands)} # deletes no packs"])
+        command = say.command(t"{say.literal(' && '.join(commands))} # deletes no packs")
+        return say.join(" ", [*steps, "Run on the controller:", command])
 
     def removal_command(self, cluster_id: str, point_ids: t.Iterable[str]) -> str:
         """Return the command that prints the plan for removing recovery points from this repository."""
         options = {"remove_points_ids": ",".join(sorted(point_ids)), "swarm_archive_cluster_id": cluster_id}
         if self.is_copy:
             options["swarm_data_use_copy"] = self.label
-        return say.text(t"ansible-playbook quorate.swarm.remove_points {say.options(options)}")
+        return say.playbook("remove_points", options)
 
     def with_cache(self, directory: Path | str) -> Repository:
-        """The same repository, for restic on the controller with another cache. It is not for node_options()."""
+        """Return this repository with another cache directory for the controller's restic. It is not for node_options()."""
         return dataclasses.replace(self, environment={**self.environment, "RESTIC_CACHE_DIR": str(directory)})
 
     def restic_at(self, store: str, address: str, cache: Path) -> ResticProgram:
-        """restic on the controller, for a view of a store at another address."""
+        """Return the controller's restic for a view of a store at another address."""
         variables = {"RESTIC_REPOSITORY": address, "RESTIC_CACHE_DIR": str(cache)}
         return self._program({**self._restic_environment(store), **variables}, self._limits)
 
     def restic_with_source(
         self, store: str, source: Repository, address: str, credentials: t.Mapping[str, str]
     ) -> ResticProgram:
-        """restic for copies into a store, from the same store of another repository at this address."""
+        """Return restic for copying into a store, from the same store of another repository at this address."""
         of_source = {f"RESTIC_FROM_{name}": value for name, value in source._key_of(store).items()}
         of_source["RESTIC_FROM_REPOSITORY"] = address
         environment = {**self._restic_environment(store), **credentials, **self.environment, **of_source}
@@ -315,7 +315,7 @@ class Repository:
         return self._program(environment, limits)
 
     def _restic_in(self, password: str, directory: Path) -> ResticProgram:
-        """restic on the controller, for any directory."""
+        """Return the controller's restic for any directory."""
         environment = {**self.controller_environment, "RESTIC_REPOSITORY": str(directory), "RESTIC_PASSWORD": password}
         return self._program(environment, ()).with_timeout(OPEN_TIMEOUT)
 
@@ -339,7 +339,7 @@ class Repository:
         return {**self.controller_environment, **key, "RESTIC_REPOSITORY": self.address(part)}
 
     def _key_of(self, part: str) -> dict[str, str]:
-        """The PASSWORD of a part, and the KEY_HINT that restic tries first. Only the keys of a directory are known."""
+        """Return the PASSWORD of a part, and the KEY_HINT that restic tries first. Only the keys of a directory are known."""
         if not self.is_directory or not part:
             return {"PASSWORD": self.password_of(part)}
         path = Path(self.address(part))
@@ -355,7 +355,7 @@ class Repository:
         return bandwidth_options(upload=self.limit_upload, download=self.limit_download)
 
     def node_options(self, store: str, tunnel: str = "") -> dict[str, t.Any]:
-        """The options with which a module reaches its host's store: with its own access, or else at a tunnel's address."""
+        """Return the options with which a module reaches its host's store: with its own access, or else at a tunnel's address."""
         if self.nodes:
             return self.options_at(
                 _address(self.nodes.location, store), self.password_of(store), self.nodes.environment
@@ -368,7 +368,7 @@ class Repository:
     def options_at(
         self, address: str, password: str, credentials: t.Mapping[str, str] | None = None
     ) -> dict[str, t.Any]:
-        """The options of a module for a restic repository. Of the controller's variables, it gets those that tune restic."""
+        """Return the options of a module for a restic repository. Of the controller's variables, it gets those that tune restic."""
         tuning = {name: value for name, value in self.environment.items() if _TUNING.fullmatch(name)}
         variables = {**(tuning if credentials is None else credentials), "RESTIC_REPOSITORY": address}
         return {
@@ -388,7 +388,7 @@ def derive_password(password: str, part: str) -> str:
     try:
         return hashlib.scrypt(password.encode(), salt=salt, n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
     except ValueError as error:
-        cause = f"the controller's OpenSSL refuses scrypt, as it does in FIPS mode ({error})"
+        cause = say.text(t"the controller's OpenSSL refuses scrypt, as it does in FIPS mode ({say.quoted(error)})")
         remedy = "Use a controller without FIPS mode for application data. quorate.swarm.backup needs no scrypt"
         raise Refused("derive the password of a repository", cause, remedy) from None
 
@@ -409,19 +409,21 @@ def _address(location: str, part: str) -> str:
 def _parsed(value: t.Any, attempted: str) -> dict[str, t.Any]:
     given = parse_destination(value, attempted)
     if not given:
-        remedy = "Set it in the inventory, or add -e swarm_data_repository=DIRECTORY for one on the controller"
+        remedy = say.text(
+            t"Set it in the inventory, or add {say.options({'swarm_data_repository': 'DIRECTORY'})} for one on the controller"
+        )
         raise Refused(attempted, "it is not set", remedy)
     return given
 
 
 def _credentials(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """An environment without the variables that name a repository or its password."""
+    """Return an environment without the variables that name a repository or its password."""
     own = (name for name in environment if name not in OWN_VARIABLES and not name.startswith("RESTIC_FROM_"))
     return {name: environment[name] for name in own}
 
 
 def _node_access(given: t.Mapping[str, t.Any], location: str, attempted: str) -> NodeAccess | None:
-    """How nodes reach the backend by themselves, if a node-specific key is set. They get none of the controller's credentials."""
+    """Parse the nodes' own access to the backend, if any is set. They get none of the controller's credentials."""
     if given.keys().isdisjoint(NODE_KEYS):
         return None
     if "directory" in given:
@@ -442,7 +444,7 @@ def _limit(given: t.Mapping[str, t.Any], key: str, attempted: str) -> int:
 
 
 def _location(given: t.Mapping[str, t.Any], attempted: str) -> str:
-    """The absolute path of a directory, or the address of a backend."""
+    """Return the absolute path of a directory, or the address of a backend."""
     if "directory" in given:
         path = parse_path(given["directory"])
         if re.search(r"\s[#;]", path) and not os.path.exists(path):
@@ -467,7 +469,7 @@ def _location(given: t.Mapping[str, t.Any], attempted: str) -> str:
 
 
 def _password(given: t.Mapping[str, t.Any], attempted: str) -> str:
-    """The password; empty if none is given."""
+    """Return the password; empty if none is given."""
     ways = password_keys(given)
     if not ways:
         return ""

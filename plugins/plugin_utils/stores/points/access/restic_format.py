@@ -59,12 +59,12 @@ class Key:
 
     @classmethod
     def parse(cls, text: bytes) -> t.Self:
-        """Read what restic cat masterkey prints."""
+        """Parse the output of restic cat masterkey."""
         fields = parse_json(text, {"encrypt": str, "mac": {"k": str, "r": str}}, "a master key")
         return cls(b"".join(map(base64.b64decode, (fields["encrypt"], fields["mac"]["k"], fields["mac"]["r"]))))
 
     def to_bytes(self) -> bytes:
-        """The inverse of parse()."""
+        """Serialize the key in the format of parse()."""
         mac = {"k": _base64(self._k), "r": _base64(self._r)}
         return json.dumps({"encrypt": _base64(self._encryption), "mac": mac}).encode()
 

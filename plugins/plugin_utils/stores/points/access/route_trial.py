@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The controller's part of the trial with which prepare proves a node's route to the data repository."""
+"""Test for prepare that a node can reach the data repository. This is the controller's part."""
 
 from __future__ import annotations
 

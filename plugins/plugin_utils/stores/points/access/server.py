@@ -16,6 +16,7 @@ import threading
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.errors import CopyFailed, Refused
 from .....module_utils.restic.proof import NO_SPACE
 from .....module_utils.wait import wait_for
@@ -59,13 +60,13 @@ class Server:
 
 
 def without_rclone_settings(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """An environment in which the user's configuration of rclone has no effect."""
+    """Return an environment in which the user's configuration of rclone has no effect."""
     others = {name: value for name, value in environment.items() if not name.startswith("RCLONE_")}
     return {**others, "RCLONE_CONFIG": os.devnull}
 
 
 def address_of(port: int, password: str) -> str:
-    """Where restic finds a server on its own loopback."""
+    """Return the restic address of a server on the loopback interface."""
     return f"rest:http://{USER}:{password}@127.0.0.1:{port}/"
 
 
@@ -102,7 +103,7 @@ def serve_repository(
     def listens() -> bool:
         if process.poll() is not None:
             stop()
-            raise CopyFailed(ATTEMPTED, f"rclone has ended: {' '.join(server.last_lines)}", "Run again")
+            raise CopyFailed(ATTEMPTED, t"rclone has ended: {say.quoted(' '.join(server.last_lines))}", "Run again")
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", port)) == 0
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from .....module_utils import say
 from .....module_utils.archive.sheet_file import STORED_SHEET, sheet_name, write_sheet
-from .....module_utils.errors import SwarmError
+from .....module_utils.errors import SwarmError, error_text
 from .....module_utils.parsing.destinations import public_address
 from .....module_utils.restic.restic_program import OPEN_TIMEOUT, masked
 from . import rclone_remote
@@ -33,8 +33,8 @@ def place_sheet(repository: Repository, cluster_id: str, sheet: str) -> str:
         else:
             return f"Recovery sheet: {inside}"
     except (OSError, SwarmError) as error:
-        return say.warning(f"{name} could not be written ({error}). The current recovery sheet is {inside}")
-    return f"Recovery sheet: {public_address(repository.address(name))}"
+        return say.warning(t"{name} could not be written ({error_text(error)}). The current recovery sheet is {inside}")
+    return say.text(t"Recovery sheet: {say.literal(public_address(repository.address(name)))}")
 
 
 def _upload(remote: rclone_remote.Remote, sheet: str) -> None:

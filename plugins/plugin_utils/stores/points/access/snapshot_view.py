@@ -24,7 +24,7 @@ from .server import address_of
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class SnapshotView:
-    """restic writes a snapshot after its index files. The snapshots are listed first, so `index` has all that they need."""
+    """The file names of a store. Snapshots are written last and listed first, so `index` has all that they need."""
 
     snapshots: set[str]  #: the names of all snapshot files of the repository
     index: set[str]
@@ -33,7 +33,7 @@ class SnapshotView:
 
 
 def open_view(repository: Repository, store: str) -> t.ContextManager[SnapshotView]:
-    """A view for reading, which exists during a block. Raises SwarmError and OSError."""
+    """Open a read-only view of a store for a block. Raises SwarmError and OSError."""
     if repository.local_path:
         return _linked_view(Path(os.sep, repository.local_path, store))
     return _relayed_view(repository, store)

@@ -51,7 +51,7 @@ def stores_of(host: str, existing: t.Iterable[str], cluster_id: str | None = Non
 
 
 def current_stores_of(host: str, existing: t.Iterable[str], cluster_id: str | None = None) -> list[str]:
-    """Like stores_of(), without those of its removed predecessors."""
+    """Return stores_of(), without the stores of removed hosts that had the same name."""
     latest: dict[str, str] = {}
     for name in stores_of(host, existing, cluster_id):
         latest.setdefault(name.split("-")[1], name)

@@ -23,7 +23,7 @@ Show = t.Callable[[str], None]
 
 @contextlib.contextmanager
 def follow_node(connection: t.Any, show: Show) -> t.Iterator[None]:
-    """Show the line that a module publishes. The requests also keep a shared ssh connection from being idle."""
+    """Show the progress that a module writes on its node. The requests also keep a shared ssh connection from being idle."""
     is_over = threading.Event()
 
     def follow() -> None:
@@ -43,7 +43,7 @@ def follow_node(connection: t.Any, show: Show) -> t.Iterator[None]:
 
 
 class ResticCopyProgress:
-    """Follows restic copy, which counts only packs, and those for each snapshot. The total is therefore an estimate."""
+    """Shows the progress of restic copy, which counts only packs, and those for each snapshot. The total is therefore an estimate."""
 
     def __init__(self, subject: str, show: Show) -> None:
         self._subject = subject

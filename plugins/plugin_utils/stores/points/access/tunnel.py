@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Let a node reach what one task is granted of a repository, and nothing else.
+"""Give a node access to only those parts of a repository that one task needs.
 
 It is served on the controller's loopback, with a random password. ssh forwards a loopback port of the node to it.
 """
@@ -16,10 +16,12 @@ from pathlib import Path
 
 from ansible.module_utils.secrets import register_secret
 
+from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.errors import CopyFailed, SwarmError, TimedOut
 from .....module_utils.restic.proof import NO_SPACE
 from .....module_utils.wait import wait_for
+from ....framework.planning.outcome import message_of
 from ....framework.runtime import ansible_internals
 from . import directory
 from .damaged_files import LOCKS, files_of
@@ -59,7 +61,7 @@ def run_with_grant(repository: Repository, grant: Grant, connection: t.Any, tran
             relay = stack.enter_context(run_relay(repository, relayed, password, offer))
         except OSError as error:
             remedy = "Check the path, its permissions and the free space on the controller"
-            raise CopyFailed(f"use {repository} on the controller", str(error), remedy) from error
+            raise CopyFailed(f"use {repository} on the controller", say.quoted(error), remedy) from error
         port = stack.enter_context(_open_port_on_node(connection, relay))
         options = _options(repository, grant, address_of(port, password))
         if relayed and repository.local_path and relay.upstream:
@@ -68,8 +70,8 @@ def run_with_grant(repository: Repository, grant: Grant, connection: t.Any, tran
         else:
             result = transfer(options)
     if result.get("failed") and relay.logged_error:
-        logged = f"The controller's connection to {repository} logged: {relay.logged_error}"
-        return {**result, "msg": f"{result.get('msg', '')} {logged}"}
+        logged = say.text(t"The controller's connection to {repository} logged: {say.quoted(relay.logged_error)}")
+        return {**result, "msg": say.join(" ", [message_of(result), logged])}
     return result
 
 
@@ -124,6 +126,6 @@ def _wait_for_unlock(repository: Path, earlier_locks: set[Path]) -> None:
 
 def _write_failure(path: Path, logged: str) -> SwarmError:
     if NO_SPACE.search(logged):
-        return directory.full_disk(path, f"the next file does not fit, and rclone logged: {logged}")
+        return directory.full_disk(path, "the next file does not fit, and rclone logged: " + say.quoted(logged))
     remedy = "Check that disk, and the permissions of the directory"
-    return CopyFailed(f"write to {path} on the controller", f"rclone logged: {logged}", remedy)
+    return CopyFailed(f"write to {path} on the controller", t"rclone logged: {say.quoted(logged)}", remedy)

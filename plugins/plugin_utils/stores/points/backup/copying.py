@@ -21,6 +21,7 @@ from .....module_utils import say
 from .....module_utils.archive.retention import series_pruned_by
 from .....module_utils.data.volumes.progress import line_by_line
 from .....module_utils.errors import CopyFailed, SwarmError
+from .....module_utils.message import Severity, severity_of
 from .....module_utils.moment import is_past
 from .....module_utils.restic.restic_program import RepositoryInUse, ResticFailed, ResticProgram, secrets_in
 from ....framework.settings.persistence import require_persistent
@@ -57,7 +58,7 @@ class SourcePoints:
         show: Show = lambda line: None,
         new_id: str = "",
     ) -> None:
-        """`new_id` is that of the point which this run has stored."""
+        """Read the points lazily. `new_id` is that of the point which this run has stored."""
         self.show = show
         self.new_id = new_id
         self.catalog = catalog
@@ -128,11 +129,10 @@ def _record_failure(outcome: CopyOutcome, subject: str = "") -> t.Iterator[None]
     try:
         yield
     except SwarmError as error:
-        outcome.problems.append(f"{subject}{error}")
+        outcome.problems.append(say.text(t"{subject}{error}"))
     except OSError as error:
-        outcome.problems.append(
-            f"{subject}{error}. Check the path, its permissions and the free space on the controller."
-        )
+        remedy = "Check the path, its permissions and the free space on the controller"
+        outcome.problems.append(say.text(t"{subject}{say.quoted(error)}. {remedy}."))
 
 
 class _Update:
@@ -158,6 +158,7 @@ class _Update:
         if self._source.sheet:
             line = place_sheet(self._target.repository, self._source.cluster_id, self._source.sheet)
             self._outcome.lines.append(line)
+            self._outcome.sheet_line = line if severity_of(line) is Severity.INFO else ""
         if self._outcome.copied and not self._outcome.problems:
             self._apply_retention()
 
@@ -168,7 +169,7 @@ class _Update:
                 require_readable(copy)
 
     def _missing(self) -> list[ListedPoint]:
-        """The points to copy, newest first. A point that retention would remove at once is left out."""
+        """Return the points to copy, newest first. A point that retention would remove at once is left out."""
         rules = self._target.repository.keep
         present = {point.id for point in self._listing.points}
         missing = {point: own for point, own in self._source.sound.contents.items() if point.id not in present}
@@ -230,7 +231,7 @@ class _Update:
         return [listed for listed in batch if listed in whole]
 
     def _share_dates(self, copied: Point) -> None:
-        """Record the dates that only the target has given in the main repository, as far as that has the copies."""
+        """Pass the target's later expiry dates of kept copies back to the main repository, if that has the copies."""
         points = self._source.listing.points
         if copied.id != points[0].id:
             return
@@ -265,16 +266,17 @@ class _Update:
         return point
 
     def _with_own_review(self, point: Point) -> Point:
-        """The point with the kept copies of the target repository too, if it will be the newest one there."""
+        """Add the kept copies of the target repository to a point, if it will be the newest one there."""
         present = self._listing.points
         if present and present[0].id > point.id:
             return point
         before = read_review(self._target, present)
         if before.unread and self._target.repository.keep and self._was_incomplete(present[0]):
-            self._outcome.problems.append(
-                f"Its retention is postponed again. {' '.join(before.unread)} If the storage works, remove that point "
-                f"there: {self._target.repository.removal_command(point.cluster_id, [present[0].id])}"
+            problem = say.text(
+                t"Its retention is postponed again. {say.join(' ', before.unread)} If the storage works, remove that point "
+                t"there: {self._target.repository.removal_command(point.cluster_id, [present[0].id])}"
             )
+            self._outcome.problems.append(problem)
         skipped = [f"restic cannot read {name}." for name in self._listing.unreadable if name.startswith(POINTS)]
         before = dataclasses.replace(before, unread=[*before.unread, *skipped])
         point = with_known_crashes(point, before)
@@ -282,7 +284,7 @@ class _Update:
         return retention.with_adoptions(point, present, self._target.repository.keep, takes_all=self._takes_all)
 
     def _was_incomplete(self, listed: ListedPoint) -> bool:
-        """Whether a point of the target repository is known to have a review that lacks something."""
+        """Whether the review of a point in the target repository was written while some records were unreadable."""
         try:
             review = self._target.read(listed).review
         except SwarmError:
@@ -290,7 +292,7 @@ class _Update:
         return bool(review and review.unread)
 
     def _with_new_ids(self, point: Point) -> Point:
-        """The point with the snapshot IDs of the target repository.
+        """Return the point with the snapshot IDs of the target repository.
 
         Raises CopyFailed if a snapshot is not in the copy with the same content.
         """
@@ -305,7 +307,7 @@ class _Update:
             raise CopyFailed(
                 "copy its data",
                 cause,
-                "Verify the main repository: ansible-playbook quorate.swarm.verify_backup -e verify_backup_read_parts=1",
+                t"Verify the main repository: {say.playbook('verify_backup', {'verify_backup_read_parts': '1'})}",
             )
         return dataclasses.replace(
             point,
@@ -337,7 +339,7 @@ class _Update:
             raise CopyFailed("read it back", "the copy has another manifest", "Check what else writes to the copy")
 
     def _note_gaps(self) -> None:
-        """Report what the target repository lacks although no step has failed."""
+        """Report the points and data that the target repository lacks although no step has failed."""
         source = self._source
         present = {point.id for point in self._listing.points}
         if unreadable := source.listing.unreadable:
@@ -347,12 +349,13 @@ class _Update:
             )
         for listed in source.listing.points[:1]:
             if listed.id not in present and listed not in source.sound.contents:
-                cause = " ".join(source.sound.problems[:1]) or "Its time has not come."
+                cause = next(iter(source.sound.problems), "Its time has not come.")
+                problem = say.text(t"The newest recovery point {listed.id} was not copied. {cause}")
                 removal = source.catalog.repository.removal_command(source.cluster_id, [listed.id])
-                remedy = f"If that is not a passing fault of the storage, remove it: {removal}"
+                remedy = say.text(t"If that is not a passing fault of the storage, remove it: {removal}")
                 if listed.id in source.judgement.damaged:
                     remedy = "Repair the main repository first."
-                self._outcome.problems.append(f"The newest recovery point {listed.id} was not copied. {cause} {remedy}")
+                self._outcome.problems.append(say.text(t"{problem} {remedy}"))
         if self._listing.unreadable:
             skipped = ", ".join(self._listing.unreadable)
             self._outcome.lines.append(
@@ -365,8 +368,10 @@ class _Update:
         if lacking and not self._listing.unreadable_data:
             removal = self._target.repository.removal_command(source.cluster_id, lacking)
             self._outcome.problems.append(
-                f"It lacks data of recovery point {', '.join(lacking)}. The next backup copies a point again if the main "
-                f"repository still has it. First remove what is left there: {removal}"
+                say.text(
+                    t"It lacks data of recovery point {', '.join(lacking)}. The next backup copies a point again if the main "
+                    t"repository still has it. First remove what is left there: {removal}"
+                )
             )
 
     def _apply_retention(self) -> None:
@@ -377,7 +382,7 @@ class _Update:
                 self._target, self._listing, self._target.read(newest), newest, judgement, takes_all=self._takes_all
             )
         except RepositoryInUse as error:
-            self._outcome.lines.append(say.warning(f"retention is left to the next backup. {error}"))
+            self._outcome.lines.append(say.warning(t"retention is left to the next backup. {error}"))
             return
         self._outcome.removed = pruned.removed
         self._outcome.lines += pruned.lines

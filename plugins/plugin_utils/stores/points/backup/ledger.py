@@ -39,7 +39,7 @@ Key = tuple[str, LocalData]
 
 
 def ledger_of(points: t.Iterable[Point]) -> Ledger:
-    """The ledger after these points of one swarm, newest first. Reading stops at the first point that has a ledger."""
+    """Build the ledger from the points of one swarm, newest first. Reading stops at the first point that has a ledger."""
     without_ledger = []
     ledger = Ledger()
     for point in points:
@@ -86,7 +86,9 @@ class MissingData:
     @property
     def rejoin_advice(self) -> str:
         """The remedy for data on a removed node."""
-        return f"Join {self.removed_host} again, and return the service to its data: {send_back_command(self.service.name)}"
+        return say.text(
+            t"Join {self.removed_host} again, and return the service to its data: {send_back_command(self.service.name)}"
+        )
 
     def __str__(self) -> str:
         name = f"service/{self.service.name}"
@@ -97,16 +99,14 @@ class MissingData:
         elif self.lineage.startswith(NETWORK_LINEAGE):
             remedy = "Mount that network storage again"
         elif self.lineage:
-            remedy = say.text(
-                t"Restore it: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': name})}"
-            )
+            remedy = say.text(t"Restore it: {say.playbook('restore_data', {'restore_data': name})}")
         else:
             remedy = "Start it on its data"
         advice = _job_advice(self.service)
         if self.home and self.data.kind != "volume":
-            advice = f". If it only reads files that all hosts have, mount them read-only{advice}"
+            advice = say.text(t". If it only reads files that all hosts have, mount them read-only{advice}")
         if not self.removed_host and not self.lineage.startswith(NETWORK_LINEAGE):
-            advice = f". If it is a cache, add {self.data.source} to swarm_disposable_volumes{advice}"
+            advice = say.text(t". If it is a cache, add {self.data.source} to swarm_disposable_volumes{advice}")
         return say.text(
             t"{self.what}. {remedy}. To give up all missing data of the service instead, add {say.options({'backup_data_give_up': name})}{advice}."
         )
@@ -153,7 +153,7 @@ class LedgerComparison:
         self._claimed = {gap.lineage for gap in self._open}
         self.failures = list(dict.fromkeys(str(gap) for gap in self._open if self._is_selected(gap)))
         self.lost = [gap for gap in lost if self._is_selected(gap) and not _is_named(gap, give_up)]
-        self.notes = [f"Given up: {gap.what}" for gap in self._given_up] + list(self._vanished())
+        self.notes = [say.text(t"Given up: {gap.what}") for gap in self._given_up] + list(self._vanished())
         self.notes += [
             _suspicion(gap) for gap in self._suspected if self._is_selected(gap) and not _is_named(gap, give_up)
         ]
@@ -215,7 +215,7 @@ class LedgerComparison:
         )
 
     def _by_name(self, item: DataItem, namesakes: t.Iterable[KnownData]) -> str:
-        """The lineage of an item whose record cannot exist yet, or cannot be read because its node is silent."""
+        """Return the lineage of an item whose record cannot exist yet, or cannot be read because its node is silent."""
         present = (namesake for namesake in namesakes if not namesake.is_retired)
         for known in sorted(present, key=lambda namesake: namesake.node_id != item.node.id):
             is_namesake = Machine.of(item.node).match(Machine(hostname=known.hostname)) >= Match.HOSTNAME
@@ -238,12 +238,12 @@ class LedgerComparison:
     # -- what is missing -----------------------------------------------------------------------------------------
 
     def _binding(self, known: KnownData, claims: t.Iterable[Use]) -> list[Use]:
-        """These claims on some data, without those of declared jobs on a local volume, which a prune may remove."""
+        """Return these claims on some data, without those of declared jobs on a local volume, which a prune may remove."""
         is_prunable = known.kind == "volume" and not known.lineage.startswith(NETWORK_LINEAGE)
         return [claim for claim in claims if not (is_prunable and claim.service in self._jobs)]
 
     def _lost(self, known: KnownData) -> t.Iterator[MissingData]:
-        """The claims on data that is on no node. A slot that was scaled away has none."""
+        """Yield a gap for each service that still claims data which is on no node. A slot that was scaled away has no claim."""
         if self._may_exist(known):
             return
         is_network = known.lineage.startswith(NETWORK_LINEAGE)
@@ -256,14 +256,14 @@ class LedgerComparison:
             if not service or not mounts:
                 continue
             if not service.facts.replicas or any(replica.slot in claim.slots for replica in service.facts.replicas):
-                what = f"Service {service.name} has lost its {known.data}, which was on {known.hostname}"
+                what = f"Service {service.name} has lost its {known.data}, which was on " + say.node(known.hostname)
                 if removed_host:
                     what = f"The {known.data} of service {service.name} is on {removed_host}, whose node was removed"
                 slots = tuple(claim.slots)
                 yield MissingData(service, mounts[0], known.data, what, known.lineage, slots, removed_host=removed_host)
 
     def _removed_host(self, known: KnownData) -> str:
-        """Return the host that still is the removed node of some data, unless it has reported that the volume is gone."""
+        """Return the host of a removed node that had some data, unless it has reported that the volume is gone."""
         for host, info in self._swarm.swarm.infos.items():
             if info.node_id != known.node_id or known.node_id in self._swarm.nodes:
                 continue
@@ -273,7 +273,7 @@ class LedgerComparison:
         return ""
 
     def _stopped_writers(self, known: KnownData) -> list[Use]:
-        """The mounts of services that no backup has seen running, if no node has other data of that name for them."""
+        """Return the mounts of services that no backup has seen running, if no node has other data of that name for them."""
         if known.is_retired or any(
             item.data == known.data and item.key not in self.undecided for item in self._swarm.items
         ):
@@ -296,7 +296,7 @@ class LedgerComparison:
         return claims
 
     def _left_data(self) -> tuple[list[MissingData], list[MissingData]]:
-        """The data whose task runs, or ran last, on another copy; and the data of which that is only suspected."""
+        """Find the data whose task runs, or ran last, on another copy. Returns the certain cases and the suspected ones."""
         lineages = {**{self._place_of(known): known.lineage for known in self._known.values()}, **self.lineages}
         claims = self._claimed_nodes()
         certain: list[MissingData] = []
@@ -310,7 +310,7 @@ class LedgerComparison:
             if here not in self._swarm.nodes or task.home in ("", here):  # an ended task may name a lost node
                 continue
             home = self._swarm.nodes[task.home]
-            hostname = self._swarm.workloads.hostname(here)
+            left, current = map(say.node, (home.hostname, self._swarm.workloads.hostname(here)))
             for mount in service.mounts:
                 data = service.data_of(mount, home, task.slot)
                 is_shared = any(service.mount_names(mount, data, home, slot) for slot in service.slots_on(home.id))
@@ -319,13 +319,13 @@ class LedgerComparison:
                 is_home = task.is_certain or claims.get((task.service, task.slot, data)) == home.id
                 is_certain = is_home and not located.as_server
                 verb = "has left" if is_certain else "may have left"
-                what = f"Task {task.name} {verb} its {data} on {home.hostname}, and has other data on {hostname}"
+                what = say.text(t"Task {task.name} {verb} its {data} on {left}, and has other data on {current}")
                 gap = MissingData(service, mount, data, what, lineages.get((home.id, data), ""), (task.slot,), home.id)
                 (certain if is_certain else suspected).append(gap)
         return certain, suspected
 
     def _absent_data(self) -> t.Iterator[MissingData]:
-        """The mounts whose data should exist, and is on no node."""
+        """Yield the mounts whose data should exist, and is on no node."""
         items = collections.defaultdict(list)
         for item in self._swarm.items:
             for use in item.uses:
@@ -340,7 +340,7 @@ class LedgerComparison:
                         yield self._absence(service, mount, slot)
 
     def _slots_with_data(self, service: Service, mount: Json) -> t.Collection[int | None]:
-        """The slots for which a mount should have data, whatever the ledger says. None stands for any slot.
+        """Return the slots for which a mount should have data, whatever the ledger says. None stands for any slot.
 
         A volume is created with the first container, and may be pruned after a job. A path may be older than its service.
         """
@@ -390,12 +390,14 @@ class LedgerComparison:
         for known in self._known.values():
             was_backed_up = not (known.is_retired or (known.coverage and known.coverage.is_dropped))
             if self._is_retired(known) and was_backed_up and known.lineage not in self._replaced:
-                yield f"The {known.data} of {known.hostname} no longer exists. Its newest copy stays in the repository"
+                yield say.text(
+                    t"The {known.data} of {say.node(known.hostname)} no longer exists. Its newest copy stays in the repository"
+                )
 
     # -- which copy is live --------------------------------------------------------------------------------------
 
     def uses_of(self, item: DataItem) -> list[Use]:
-        """The uses of an item for its copy. A task that has left its data counts for that data, not for the new volume."""
+        """Return the uses of an item for its copy. A task that has left its data counts for that data, not for the new volume."""
         uses = []
         for use in item.uses:
             slots = set(use.slots)
@@ -441,14 +443,14 @@ class LedgerComparison:
         return {item.key: task_names(self._claims(item, [])) for item in self._swarm.items if item.key in keys}
 
     def _moved_on(self, known: KnownData, claim: Use) -> list[int]:
-        """The slots of a claim that have legitimately switched to other data."""
+        """Return the slots of a claim that have legitimately switched to other data."""
         by_slot = {slot: self._taken_over.get((f"{claim.service}:{claim.template}", slot)) for slot in claim.slots}
         return [slot for slot, item in by_slot.items() if item and self.lineages[item.key] != known.lineage]
 
     # -- the next ledger -----------------------------------------------------------------------------------------
 
     def next_ledger(self, stored: t.Collection[Key], images: t.Iterable[str]) -> Ledger:
-        """The ledger of a point with copies of these items, and the images of these services."""
+        """Return the ledger of a point with copies of these items, and the images of these services."""
         entries = {key: self._carried(known) for key, known in self._known.items()}
         for item in self._swarm.items:
             lineage = self.lineages[item.key]
@@ -476,7 +478,7 @@ class LedgerComparison:
         return dataclasses.replace(known, claims=claims, is_retired=False)
 
     def _claims(self, item: DataItem, before: t.Iterable[Use]) -> list[Use]:
-        """The claims on an item for the next ledger.
+        """Return the claims on an item for the next ledger.
 
         A task gets no claim on its new data while its old one is broken. A stopped service keeps its claims.
         """
@@ -490,16 +492,18 @@ class LedgerComparison:
 
 
 def _suspicion(gap: MissingData) -> str:
-    """The warning about a task that may have left its data."""
+    """Return the warning about a task that may have left its data."""
     name = f"service/{gap.service.name}"
-    return f"{gap.what}. If the task has the right data, add {say.options({'backup_data_give_up': name})} once{_job_advice(gap.service)}"
+    return say.text(
+        t"{gap.what}. If the task has the right data, add {say.options({'backup_data_give_up': name})} once{_job_advice(gap.service)}"
+    )
 
 
 def _job_advice(service: Service) -> str:
-    """A further sentence for a service that behaves like a job without being declared one; otherwise empty."""
+    """Return a further sentence for a service that behaves like a job without being declared one; otherwise empty."""
     if not service.facts.runs_to_completion or is_declared_job(service.spec):
         return ""
-    return f". If it is a job that may run on any node, say so: {declare_job_command(service.name)}"
+    return say.text(t". If it is a job that may run on any node, say so: {declare_job_command(service.name)}")
 
 
 def _is_named(gap: MissingData, selectors: t.Iterable[Selector]) -> bool:

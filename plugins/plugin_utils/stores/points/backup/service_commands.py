@@ -5,17 +5,13 @@
 
 from __future__ import annotations
 
-import shlex
-
 from .....module_utils import say
 from .....module_utils.engine.services.purpose import JOB
 
 
 def send_back_command(service: str) -> str:
-    return say.text(
-        t"ansible-playbook quorate.swarm.bring_nodes_back {say.options({'bring_nodes_back_send_back': service})}"
-    )
+    return say.playbook("bring_nodes_back", {"bring_nodes_back_send_back": service})
 
 
 def declare_job_command(service: str) -> str:
-    return f"docker service update --detach --label-add {JOB}=true {shlex.quote(service)}"
+    return say.command(t"docker service update --detach --label-add {JOB}=true {service}")

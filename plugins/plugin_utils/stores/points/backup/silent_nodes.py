@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from .....module_utils import say
 from ..point.manifest import KnownData, Ledger
 from ..sources.network_storage import NETWORK_LINEAGE
 from ..sources.selection import DataSelection
@@ -28,26 +29,27 @@ class SilentNodes:
             is_silent = known.node_id in swarm.nodes and known.node_id not in swarm.facts
             if is_silent and known.source in swarm.named_paths and _is_unmounted(known, swarm):
                 why = swarm.why_unseen(known.node_id)
-                self.failures.append(f"Could not back up {known.source} of node {known.hostname}: {why}.")
+                node = say.node(known.hostname)
+                self.failures.append(say.text(t"Could not back up {known.source} of node {node}: {why}."))
         for node_id in selection.doubtful_nodes:
-            hostname = swarm.nodes[node_id].hostname
+            node = say.node(swarm.nodes[node_id].hostname)
             why = swarm.why_unseen(node_id)
             # A working node that is not in the inventory would never be inspected again.
             if node_id in self.bare and node_id in swarm.hosts:
-                self.notes.append(f"{hostname} had no data when a backup last saw it, and was left out: {why}")
+                self.notes.append(say.text(t"{node} had no data when a backup last saw it, and was left out: {why}"))
             else:
-                self.failures.append(f"Could not back up the volumes of node {hostname}: {why}.")
+                self.failures.append(say.text(t"Could not back up the volumes of node {node}: {why}."))
 
 
 def _is_unmounted(known: KnownData, swarm: SwarmData) -> bool:
-    """Whether it is a host path, which no task reveals, and which no restore has brought to another node."""
+    """Whether data is a host path that no service mounts, and that no restore has brought to another node."""
     is_elsewhere = known.lineage in swarm.recorded_lineages or known.lineage.startswith(NETWORK_LINEAGE)
     coverage = known.coverage
     return coverage is not None and not (coverage.is_mounted or coverage.is_dropped or is_elsewhere)
 
 
 def _nodes_with_data(selection: DataSelection) -> set[str]:
-    """The nodes that hold any data. Data that is not selected counts too, because another backup may select it."""
+    """Return the nodes that hold any data. Data that is not selected counts too, because another backup may select it."""
     swarm = selection.swarm
     found = {item.node.id for item in selection.wanted if not item.is_network}
     found.update(item.node.id for item in swarm.items if not item.obstacle and not item.is_expendable)

@@ -12,7 +12,7 @@ import typing as t
 from pathlib import Path
 
 from .....module_utils import say
-from .....module_utils.errors import CopyFailed, SwarmError
+from .....module_utils.errors import CopyFailed, SwarmError, error_text
 from .....module_utils.listing import abridged
 from .....module_utils.moment import is_past
 from .....module_utils.restic.restic_program import RepositoryInUse
@@ -79,12 +79,9 @@ def open_repository(
             _require_none_overlooked(catalog, cluster_id, own, newest.id if newest else "")
         opened.reminders[cluster_id] = newest.reminders if newest else []
         opened.images[cluster_id] = _reusable_images(catalog, newest) if newest else []
-        opened.notes.extend(
-            say.text(
-                t"The swarm was not compared with the data of recovery point {point.id}, which cannot be read: {error}"
-            )
-            for point, error in damaged.items()
-        )
+        for point, error in damaged.items():
+            omission = f"The swarm was not compared with the data of recovery point {point.id}, which cannot be read"
+            opened.notes.append(say.text(t"{omission}: {error}"))
         if not own:
             _continue_secondary(opened, cluster_id, secondaries, known)
     return opened
@@ -114,10 +111,11 @@ def _continue_secondary(
             if listed is None and repository.swarm_label in known:
                 raise CopyFailed(
                     f"compare the swarm with its recovery points in {repository.label}, as the main repository has none",
-                    str(error).rstrip("."),
+                    error_text(error),
                     "If that repository is gone for good, remove it from swarm_data_copies",
                 ) from error
-            opened.notes.append(f"The swarm was not compared with its recovery points in {repository.label}: {error}")
+            omission = f"The swarm was not compared with its recovery points in {repository.label}"
+            opened.notes.append(say.text(t"{omission}: {error_text(error)}"))
 
 
 def _reusable_images(catalog: Catalog, point: Point) -> list[SavedImage]:
@@ -142,7 +140,7 @@ def _intact_points(
             if not is_unreadable_for_good(error):
                 raise CopyFailed(
                     f"compare the swarm with recovery point {point.id}",
-                    f"its manifest cannot be read: {error.cause}",
+                    t"its manifest cannot be read: {error.cause}",
                     "Check the storage, and run again. If only this point stays unreadable, give it up: "
                     + catalog.repository.removal_command(point.cluster_id, [point.id]),
                 ) from error
@@ -235,7 +233,7 @@ def _damage(catalog: Catalog) -> tuple[RepositoryDamage, str]:
     try:
         return check.check(), ""
     except SwarmError as error:
-        return check.recorded(), f"The repository was not checked for lost packs. {error}"
+        return check.recorded(), say.text(t"The repository was not checked for lost packs. {error}")
 
 
 def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str]:
@@ -244,12 +242,10 @@ def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str
     A run that began later may have finished first, so a later ID alone proves nothing.
     """
     if ahead := [listed for listed in listing.points if listed.id > point.id and not is_past(listed.created)]:
-        yield (
-            say.warning(
-                f"these recovery points are dated in the future: {format_points(ahead)}. Retention ignores them, and once "
-                "their time has come they count as the newest. Correct the clock of this controller, or remove them: "
-                f"ansible-playbook quorate.swarm.remove_points {say.options({'remove_points_ids': [listed.id for listed in ahead]})}"
-            )
+        yield say.warning(
+            t"these recovery points are dated in the future: {format_points(ahead)}. Retention ignores them, and once "
+            t"their time has come they count as the newest. Correct the clock of this controller, or remove them: "
+            t"{say.playbook('remove_points', {'remove_points_ids': [listed.id for listed in ahead]})}"
         )
 
 
@@ -284,7 +280,7 @@ def _with_stored_kept_copies(catalog: Catalog, listing: RepositoryListing, point
 def _copy_before(
     catalog: Catalog, listing: RepositoryListing, lineage: str, removed: KeptCopy, failed: t.Container[str]
 ) -> KeptCopy | None:
-    """The newest good copy that is older than a removed one, with the same reason and date.
+    """Return the newest good copy that is older than a removed one, with the same reason and date.
 
     `failed` has the points whose copy has failed verification.
     """
@@ -297,7 +293,7 @@ def _copy_before(
 
 
 def _without_removed_data(catalog: Catalog, listing: RepositoryListing, point: Point) -> Point:
-    """Drop the retired data of which no point has a copy any more from the ledger."""
+    """Drop retired data from the ledger once no point has a copy of it."""
     ledger = point.ledger
     if ledger is None or listing.unreadable or not any(known.is_retired for known in ledger.data):
         return point

@@ -54,7 +54,7 @@ class SoundPoints:
         judgement: Judgement,
         written: t.Mapping[ListedPoint, Contents] | None = None,
     ) -> None:
-        """`written` has the point that this run has just stored."""
+        """Check the listed points. `written` has the point that this run has just stored."""
         self.contents: dict[ListedPoint, Contents] = dict(written or {})
         self.problems: list[str] = []
         proven = {_kind(new, judgement): contents for new, contents in self.contents.items()}
@@ -71,7 +71,7 @@ class SoundPoints:
             try:
                 point = catalog.read(candidate)
             except SwarmError as error:
-                self.problems.append(f"Recovery point {candidate.id} cannot be read: {error}")
+                self.problems.append(say.text(t"Recovery point {candidate.id} cannot be read: {error}"))
                 continue
             if is_counted or point.snapshots.issubset(present):
                 self.contents[candidate] = proven[kind] = contents_of(point, judgement)
@@ -92,7 +92,7 @@ def apply_retention(
     *,
     takes_all: bool,
 ) -> Pruned:
-    """Remove what a new point supersedes, and the data of killed runs. `listing` is from before the new point.
+    """Remove the points that a new one supersedes, and the data of killed runs. `listing` is from before the new point.
 
     Raises RepositoryInUse without waiting. A later backup then removes them.
     """
@@ -101,12 +101,12 @@ def apply_retention(
     if not rules:
         if listing.unreadable:
             remedy = "If that recurs, copy these files back from another copy of the repository, or delete them"
-            pruned.lines.append(say.warning(f"restic cannot read {abridged(listing.unreadable)}. {remedy}"))
+            pruned.lines.append(say.warning(t"restic cannot read {abridged(listing.unreadable)}. {remedy}"))
         return pruned
     listing.require_whole()
     # The older manifests stay until a newer one has all their kept copies.
     if unread := judgement.review.unread or (point.review or Review()).unread:
-        pruned.lines.append(say.warning(f"retention is left to the next backup. {' '.join(unread)}"))
+        pruned.lines.append(say.warning(t"retention is left to the next backup. {say.join(' ', unread)}"))
         return pruned
     series = Series.of(listing.points, new, rules, judgement.review.adopted, takes_all=takes_all)
     sound = SoundPoints(catalog, listing, series.own, judgement, {new: contents_of(point, judgement)})
@@ -124,7 +124,7 @@ def apply_retention(
     if abandoned:
         pruned.lines.append(f"Removed the data of unfinished backups: {', '.join(abandoned)}")
     pruned.lines += _kept_lines(point, verdict, series)
-    pruned.lines += [say.warning(f"{problem} That point is neither counted nor removed") for problem in sound.problems]
+    pruned.lines += [say.warning(t"{problem} That point is neither counted nor removed") for problem in sound.problems]
     if strays := [point_id for point_id in orphans if point_id not in abandoned]:
         pruned.lines.append(
             say.warning(
@@ -137,18 +137,18 @@ def apply_retention(
 
 def _kept_lines(point: Point, verdict: retention.RetentionDecision, series: Series) -> t.Iterator[str]:
     known_data = point.ledger.data if point.ledger else ()
-    names = {known.lineage: f"{known.data} of {known.hostname}" for known in known_data}
+    names = {known.lineage: say.text(t"{known.data} of {say.node(known.hostname)}") for known in known_data}
     alike = collections.defaultdict(list)
     for listed, reasons in verdict.spared.items():
         for reason, items in reasons.items():
             if reason is not KeepReason.COMPLETE or len(reasons) == 1:
                 alike[reason, abridged(sorted({describe(item, names) for item in items}))].append(listed)
     for (reason, data), own in alike.items():
-        yield _KEPT[reason].format(points=points.format_points(own), data=data)
+        yield say.text(_KEPT[reason], points=points.format_points(own), data=data)
     if series.other:
-        yield (
-            f"Kept the points that were stored under other retention rules: {points.format_points(series.other)}. "
-            "To apply the rules of this run to them, add -e swarm_prune_all_series=true"
+        yield say.text(
+            t"Kept the points that were stored under other retention rules: {points.format_points(series.other)}. "
+            t"To apply the rules of this run to them, add {say.options({'swarm_prune_all_series': 'true'})}"
         )
 
 
@@ -171,7 +171,7 @@ def remove_points(
     swarms = sorted({point.cluster_id for point in owners} or cluster_ids)
     if len(swarms) > 1:
         cause = f"that can mean the swarms {', '.join(swarms)}"
-        raise Refused(attempted, cause, "To choose one, add -e swarm_archive_cluster_id=ID")
+        raise Refused(attempted, cause, t"To choose one, add {say.options({'swarm_archive_cluster_id': 'ID'})}")
     listing = catalog.read_listing(swarms[0] if swarms else "")
     known = {point.id for point in listing.points}.union(listing.snapshots.data, listing.snapshots.seals)
     notes = [
@@ -219,7 +219,7 @@ def _last_copies(
     catalog: Catalog, listing: RepositoryListing, judgement: Judgement, ids: t.Container[str]
 ) -> t.Iterator[str]:
     if judgement.review.unread:
-        yield f"the copies in the remaining points may not be good. {' '.join(judgement.review.unread)}"
+        yield say.text(t"the copies in the remaining points may not be good. {say.join(' ', judgement.review.unread)}")
     remaining = SoundPoints(catalog, listing, (other for other in listing.points if other.id not in ids), judgement)
     others = set(remaining.contents.values())
     seen = {_kind(other, judgement) for other in remaining.contents}
@@ -232,7 +232,7 @@ def _last_copies(
         try:
             point = catalog.read(listed)
         except SwarmError as error:
-            yield f"{listed.id} may have last copies. {error}"
+            yield say.text(t"{listed.id} may have last copies. {error}")
             continue
         own = contents_of(point, judgement)
         lost = []
@@ -248,12 +248,12 @@ def _last_copies(
             elif SUSPECT + copy.lineage not in own and not is_matched:
                 last_good.append(point.describe(copy))
             elif reason := next((kept_copy.reason for kept_copy in kept if kept_copy.point == listed.id), ""):
-                yield f"{listed.id} has the copy of {point.describe(copy)} from before {reason}"
+                yield say.text(t"{listed.id} has the copy of {point.describe(copy)} from before {reason}")
         named = set().union(*others)
         lost += [what for item, what in other_contents(point).items() if item not in named]
         if lost:
-            yield f"{listed.id} has the last copy of {', '.join(lost)}"
+            yield say.text(t"{listed.id} has the last copy of {say.join(', ', lost)}")
         if last_good:
-            yield f"{listed.id} has the last good copy of {', '.join(last_good)}"
+            yield say.text(t"{listed.id} has the last good copy of {say.join(', ', last_good)}")
         others.add(own)
         seen.add(_kind(listed, judgement))

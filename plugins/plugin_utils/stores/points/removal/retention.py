@@ -30,7 +30,7 @@ _NEWEST = {"keep_last": 1}
 
 @dataclasses.dataclass(frozen=True)
 class Series:
-    """The older points of a swarm, as one run sees them."""
+    """The older points of a swarm, split by whether the retention rules of this run apply to them."""
 
     own: list[ListedPoint]  #: those to which its rules apply
     other: list[ListedPoint]
@@ -62,7 +62,7 @@ class Series:
 
 
 def with_adoptions(new: Point, older: t.Iterable[ListedPoint], rules: t.Mapping[str, int], *, takes_all: bool) -> Point:
-    """Record which points of other series outlast a pruning of all series for a kept copy, so that they go when it expires."""
+    """Adopt the points of other series that swarm_prune_all_series spares for a kept copy, so that they go when it expires."""
     review = new.review
     if not review or not (takes_all or review.adopted):
         return new
@@ -146,7 +146,7 @@ def judge(
 def _needed(
     item: str, newest_first: t.Mapping[ListedPoint, Contents], rules: t.Mapping[str, int]
 ) -> dict[ListedPoint, KeepReason]:
-    """The points that stay for one item. Suspect copies are counted on their own, and go once a good one is newer."""
+    """Return the points that stay for one item. Suspect copies are counted on their own, and go once a good one is newer."""
     good = [point for point, own in newest_first.items() if SUSPECT + item not in own]
     recent = [point for point in newest_first if not good or point.id > good[0].id]
     restorable = [point for point in good if COMPANION + item not in newest_first[point]]
@@ -163,7 +163,7 @@ def _with_kept_copies(
     rules: t.Mapping[str, int],
     kept_copies: t.Iterable[KeptCopy],
 ) -> t.Iterator[ListedPoint]:
-    """The points of kept copies. Where such a copy is suspect, or has never arrived, the good one before it stays."""
+    """Yield the points of kept copies. Where such a copy is suspect, or has never arrived, the good one before it stays."""
     for kept in kept_copies:
         exact = [point for point in newest_first if point.id == kept.point]
         yield from exact
@@ -177,7 +177,7 @@ def _with_kept_copies(
 def _with_paths_excluded_later(
     lineage: str, newest_first: t.Mapping[ListedPoint, Contents], staying: t.Container[ListedPoint]
 ) -> t.Iterator[ListedPoint]:
-    """Additional points to keep, because they have paths that all newer copies exclude."""
+    """Yield the further points to keep, because they have paths that all newer copies exclude."""
     newer: set[tuple[bool, frozenset[str]]] = set()
     for point, contents in newest_first.items():
         own = frozenset(excludes_of(contents).get(lineage, ()))
@@ -195,7 +195,7 @@ def _kept(newest_first: t.Iterable[ListedPoint], rules: t.Mapping[str, int]) -> 
 
 @functools.lru_cache
 def _kept_of(newest_first: tuple[ListedPoint, ...], rules: tuple[tuple[str, int], ...]) -> t.Sequence[ListedPoint]:
-    """The points that the rules keep. The result is cached, because most volumes are in the same points."""
+    """Return the points that the rules keep. The result is cached, because most volumes are in the same points."""
     ids = kept_by(dict(rules), {point.id: point.created for point in newest_first})
     return [point for point in newest_first if point.id in ids]
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.results.data_info import ServiceDataInfo
 from ....framework.planning.plan import Play
 from ..point.manifest import Point, PointService
@@ -19,6 +20,9 @@ from .recipes import RECIPES
 from .settings import ServiceSettings, overrides_of
 
 _LATER_RELEASE = "Use the release of quorate.swarm that made the recovery point"
+_RESTORE_WITH_PGDATA = (
+    "{restore: 'PGDATA=/var/lib/postgresql/data; mkdir -p $PGDATA; tar -xf - -C $PGDATA; pg_verifybackup $PGDATA'}"
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -32,7 +36,7 @@ class Command:
 
 
 def recorded_service(facts: ServiceDataInfo, settings: ServiceSettings) -> PointService:
-    """The entry of a service in a new manifest. Its recipe is NAME/FORMAT if that made the dump, otherwise NAME."""
+    """Return the entry of a service in a new manifest. Its recipe is NAME/FORMAT if that made the dump, otherwise NAME."""
     return PointService(
         facts.id,
         facts.stack,
@@ -47,7 +51,7 @@ def recorded_service(facts: ServiceDataInfo, settings: ServiceSettings) -> Point
 
 
 def dumped_targets(facts: ServiceDataInfo, settings: ServiceSettings, targets: t.Collection[str]) -> list[str]:
-    """The selected mount targets of a task that its dump covers; empty if that is unknown."""
+    """Return the selected mount targets of a task that its dump covers; empty if that is unknown."""
     if settings.dumped:
         return list(settings.dumped) if set(settings.dumped) <= set(targets) else []
     if settings.dumps_by_recipe:
@@ -70,7 +74,7 @@ def needs_service_environment(point: Point) -> bool:
 
 
 def restore_command(play: Play, point: Point, name: str, environment: t.Mapping[str, str] | None) -> Command:
-    """The restore command, in order of precedence from the inventory, the manifest or the recipe.
+    """Return the restore command, in order of precedence from the inventory, the manifest or the recipe.
 
     `environment` has the variables of the service that will run on the data; None if its spec is not at hand.
     """
@@ -87,17 +91,16 @@ def restore_command(play: Play, point: Point, name: str, environment: t.Mapping[
 
     is_pgdata_known = known is not None and variables.get("PGDATA") != ""
     if not is_pgdata_known and pasted_examples.relies_on_pgdata(script):
-        refusal = (
-            f"The PGDATA of service {name} is not known, and in another directory the service would not find its database. "
-            f"Name the directory in swarm_data_services: {name}: "
-            "{restore: 'PGDATA=/var/lib/postgresql/data; mkdir -p $PGDATA; tar -xf - -C $PGDATA; pg_verifybackup $PGDATA'}"
+        refusal = say.text(
+            t"The PGDATA of service {name} is not known, and in another directory the service would not find its database. "
+            t"Name the directory in swarm_data_services: {say.literal(f'{name}: {_RESTORE_WITH_PGDATA}')}"
         )
         return Command(script, variables, service.user, refusal)
     return Command(pasted_examples.guarded(script, is_pgdata_known=is_pgdata_known), variables, service.user)
 
 
 def _restore_script(play: Play, name: str, service: PointService) -> str:
-    """The user's own command; empty if that of the recipe is to run."""
+    """Return the user's own restore command; empty if that of the recipe is to run."""
     given = str(overrides_of(play.shared.swarm_data_services, name).get("restore") or "")
     if "/" in service.recipe and pasted_examples.recipe_for("restore", given):
         given = ""  # the backup has replaced it with the recipe, whose dump it cannot read
@@ -105,7 +108,7 @@ def _restore_script(play: Play, name: str, service: PointService) -> str:
 
 
 def scratch_environment(play: Play, point: Point, name: str, dump_target: str) -> dict[str, str] | None:
-    """The variables for a test restore of a dump, and for its check. No service will run on it, so any PGDATA will do."""
+    """Return the variables for a test restore of a dump, and for its check. No service will run on it, so any PGDATA will do."""
     service = point.services[name]
     is_pgdata_known = service.environment is not None and _without_templates(service.environment).get("PGDATA") != ""
     if not is_pgdata_known and pasted_examples.relies_on_pgdata(_restore_script(play, name, service)):
@@ -114,7 +117,7 @@ def scratch_environment(play: Play, point: Point, name: str, dump_target: str) -
 
 
 def check_command(play: Play, point: Point, name: str, environment: t.Mapping[str, str] | None) -> Command | None:
-    """The check command, in order of precedence from the inventory, the manifest, the inventory's recipe or the recorded recipe."""
+    """Return the check command, in order of precedence from the inventory, the manifest, the inventory's recipe or the recorded recipe."""
     service = point.services[name]
     given = overrides_of(play.shared.swarm_data_services, name)
     variables = _without_templates(environment or {})

@@ -12,6 +12,7 @@ import posixpath
 import re
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.storage import BACKUP, is_named
 from .....module_utils.errors import Refused
 from .....module_utils.parsing.excludes import Pattern
@@ -74,7 +75,7 @@ class Exclusion:
                 self.notes.append(f"{entry.text} in {_VARIABLE} names no volume, and no path inside a bind mount")
 
     def patterns(self, item: DataItem, parts: t.Sequence[DataItem], containers: t.Collection[str]) -> list[str]:
-        """The patterns for a copy of the files of an item.
+        """Return the patterns for a copy of the files of an item.
 
         Args:
             parts: The items whose files that copy stands for, including the item itself.
@@ -89,20 +90,23 @@ class Exclusion:
             if not others:
                 applied.add(pattern)
             elif pattern not in applied:
-                self.notes.append(
-                    f"{item} is copied with {pattern}, which {service} excludes, because {', '.join(sorted(others))} "
-                    f"may need it. Give each service that pattern, or add it to {_VARIABLE}"
+                note = say.text(
+                    t"{item} is copied with {pattern}, which {service} excludes, because {', '.join(sorted(others))} "
+                    t"may need it. Give each service that pattern, or add it to {_VARIABLE}"
                 )
+                self.notes.append(note)
         return sorted(map(str, applied))
 
     def note_dump(self, item: DataItem) -> None:
-        """Say that the patterns for an item have no effect."""
+        """Add a note that the exclude patterns of a dumped item have no effect."""
         patterns = self._of_inventory(item).union(*(self._of_mount(use, use.subpath) for use in item.writers))
         if patterns:
-            self.notes.append(f"{item} is dumped, so {', '.join(sorted(map(str, patterns)))} is not excluded from it")
+            self.notes.append(
+                say.text(t"{item} is dumped, so {', '.join(sorted(map(str, patterns)))} is not excluded from it")
+            )
 
     def _of_inventory(self, item: DataItem) -> set[Pattern]:
-        """The patterns of swarm_data_exclude for an item.
+        """Return the patterns of swarm_data_exclude for an item.
 
         General patterns do not apply to databases, whose files are copied when a dump is impossible.
         """
@@ -111,13 +115,13 @@ class Exclusion:
         for entry in self._entries:
             patterns = entry.patterns_for(item)
             if any(pattern.is_everything for pattern in patterns):
-                self.notes.append(f"{item} is selected, so it is copied despite {entry.text} in {_VARIABLE}")
+                self.notes.append(say.text(t"{item} is selected, so it is copied despite {entry.text} in {_VARIABLE}"))
             elif not (entry.is_general and is_database):
                 found.update(patterns)
         return found
 
     def _of_mount(self, use: Use, directory: str) -> list[Pattern]:
-        """The patterns of a service for one of its mounts, which shows this directory of the copy."""
+        """Return the patterns of a service for one of its mounts, which shows this directory of the copy."""
         own = (translated for pattern in self._of_service(use.service) for translated in _in_mount(pattern, use.target))
         return [pattern.under(directory) for pattern in own]
 
@@ -169,6 +173,6 @@ def _is_implied(pattern: Pattern, others: t.Iterable[Pattern]) -> bool:
 
 
 def _directory_of(use: Use, part: DataItem, item: DataItem) -> str:
-    """The directory of an item that a mount of one of its parts shows."""
+    """Return the directory of an item that a mount of one of its parts shows."""
     below = part.remote[len(item.remote) :] if item.remote else part.path[len(item.path) :]
     return posixpath.join(below, use.subpath)

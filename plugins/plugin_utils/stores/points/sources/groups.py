@@ -13,6 +13,7 @@ import collections
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.model import seconds_since
 from .....module_utils.engine.services.activity import Activity
 from .....module_utils.engine.services.storage import BACKUP, LocalData
@@ -76,7 +77,7 @@ class NodeGroups:
         self.groups += _pause_groups([item for item in rest if not self._is_live(item)])
 
     def excludes(self, item: DataItem, exclusion: Exclusion) -> list[str]:
-        """The patterns of the paths that the copy of a wanted item leaves out."""
+        """Return the patterns of the paths that the copy of a wanted item leaves out."""
         if item.data in self._dumped:
             exclusion.note_dump(item)
             return []
@@ -91,9 +92,9 @@ class NodeGroups:
         writers = self._network[item.data].unpaused_writers(item) if item.remote else []
         if not writers or self._is_live_by_choice(item):
             return ""
-        return (
-            f"{item} is copied LIVE, because a pause there would not stop {', '.join(writers)}. "
-            f"Run all that write to it on one node, or accept that with the label {BACKUP}.method=live"
+        return say.text(
+            t"{item} is copied LIVE, because a pause there would not stop {say.join(', ', writers)}. "
+            t"Run all that write to it on one node, or accept that with the label {BACKUP}.method=live"
         )
 
     def _is_live_by_choice(self, item: DataItem) -> bool:
@@ -101,7 +102,7 @@ class NodeGroups:
         return bool(writers) and all(self._settings[use.service].method == "live" for use in writers)
 
     def _dumps(self, wanted: t.Sequence[DataItem]) -> list[BackupGroup]:
-        """One dump for each running task, unless it shares its volumes with an earlier one."""
+        """Plan one dump for each running task, unless it shares its volumes with an earlier one."""
         by_task: dict[tuple[str, int], dict[str, DataItem]] = collections.defaultdict(dict)
         for item in wanted:
             for use in item.writers:
@@ -123,24 +124,25 @@ class NodeGroups:
         return next(replica for replica in replicas if (replica.slot, replica.node_id) == (slot, self._node_id))
 
     def _dump(self, name: str, replica: Replica, own: t.Mapping[str, DataItem]) -> BackupGroup | None:
-        """The dump of a task with these items, by mount target; None if their files are copied instead."""
+        """Plan the dump of a task with these items, by mount target; None if their files are copied instead."""
         settings = self._settings[name]
         if not replica.task:
             self.notes.append(f"{name} is not running, so its files are copied instead of a dump")
             return None
         targets = dumped_targets(self._swarm.services[name].facts, settings, own.keys())
         if not targets:
-            self.failures.append(
-                f"Service {name} has selected data at {', '.join(sorted(own))}, which was copied instead of a dump. "
-                f"List the mount targets that its dump contains in the label {BACKUP}.dumped."
+            failure = say.text(
+                t"Service {name} has selected data at {', '.join(sorted(own))}, which was copied instead of a dump. "
+                t"List the mount targets that its dump contains in the label {say.literal(f'{BACKUP}.dumped')}."
             )
+            self.failures.append(failure)
             return None
         for target in targets:
             if reason := self._why_not_covered(name, own[target]):
                 outcome = "is paused and copied instead of the dump"
                 if self._is_live(own[target]):
                     outcome = "is copied LIVE instead of the dump"
-                self.notes.append(f"{own[target]} {outcome} of {name}, because {reason}")
+                self.notes.append(say.text(t"{own[target]} {outcome} of {name}, because {reason}"))
                 return None
         data = list(dict.fromkeys(own[target].data for target in targets))
         if len(data) > 1 and not self._network.keys().isdisjoint(data):
@@ -152,7 +154,7 @@ class NodeGroups:
         return BackupGroup("dump", data, replica.task, settings.dump, targets, fallback)
 
     def _why_not_covered(self, name: str, item: DataItem) -> str:
-        """Why an item may have files that the dump of a service lacks; empty if it has none."""
+        """Return why an item may have files that the dump of a service lacks; empty if it has none."""
         subpaths = [use.subpath for use in item.writers if use.service == name and use.subpath]
         if subpaths:
             return f"that service mounts only its subpath {subpaths[0]}"
@@ -164,7 +166,7 @@ class NodeGroups:
         )
 
     def _parts(self, item: DataItem) -> list[DataItem]:
-        """The items that are restored from the copy of this item."""
+        """Return the items that are restored from the copy of this item."""
         if item.remote:
             return [part for part in self._network[item.data].items if f"{part.remote}/".startswith(f"{item.remote}/")]
         uncopied = [part for part in self._paths.below(item.path) if part.data not in self._wanted]

@@ -33,13 +33,13 @@ class SwarmImages:
                     self._repositories.setdefault(image.id, set()).update(names)
 
     def versions(self, service: Service) -> dict[str, ImageInfo]:
-        """The image with which each node runs a service, or would run it, by node ID."""
+        """Return the image with which each node runs a service, or would run it, by node ID."""
         reference = ImageReference.parse(service.facts.image)
         found = {node_id: images.find(service.facts.id, reference) for node_id, images in self._nodes.items()}
         return {node_id: image for node_id, image in found.items() if image}
 
     def next_version(self, service: Service, node_id: str) -> ImageInfo | None:
-        """The image with which a node would start the next task of a service, unless it pulls another."""
+        """Return the image with which a node would start the next task of a service, unless it pulls another."""
         images = self._nodes.get(node_id)
         return images.find("", ImageReference.parse(service.facts.image)) if images else None
 
@@ -83,7 +83,7 @@ class SwarmImages:
 
     @functools.cached_property
     def _presumed_registry(self) -> str:
-        """A registry on the host's network publishes no port, so only the name of its image shows what it is."""
+        """The service whose image is named like a registry. One on the host's network publishes no port that shows it."""
         for name, service in self._swarm.services.items():
             if ImageReference.parse(service.facts.image).name.endswith("registry"):
                 return name

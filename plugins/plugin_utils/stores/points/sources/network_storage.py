@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who uses the network storage of a swarm, under any name and on any node, and which node reads it. Pure."""
+"""Find who uses the network storage of a swarm, under any name and on any node, and which node reads it. Pure."""
 
 from __future__ import annotations
 
 import collections
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.storage import LocalData, paths_overlap
 from ..point.manifest import Use, lineage_id
 from .swarm_data import DataItem, SwarmData
@@ -60,7 +61,7 @@ class NetworkStorage:
         return found
 
     def unpaused_writers(self, item: DataItem) -> list[str]:
-        """The tasks and containers that a pause of an item would miss: on other nodes, or with another volume."""
+        """Return the tasks and containers that a pause of an item would miss: on other nodes, or with another volume."""
 
         def is_paused(node_id: str, source: str) -> bool:
             return node_id == item.node.id and (source == item.data.source or paths_overlap(source, item.path))
@@ -69,14 +70,14 @@ class NetworkStorage:
             Writer(part.node.id, use.service, part.data.source) for part in self.items for use in _active_writers(part)
         ]
         missed = {(name, key) for key, name, source in (*tasks, *self.containers) if not is_paused(key, source)}
-        return sorted(f"{name} on {self._swarm.workloads.hostname(key)}" for name, key in missed)
+        return sorted(say.text(t"{name} on {say.node(self._swarm.workloads.hostname(key))}") for name, key in missed)
 
     def has_writers(self) -> bool:
         return bool(self.containers) or any(map(_active_writers, self.items))
 
 
 def _names_leading_to(remote: str, node_remotes: t.Mapping[str, str]) -> list[LocalData]:
-    """The volumes and paths of a node that reach any of a remote, given the remote of each volume and mount point."""
+    """Return the volumes and paths of a node that reach any of a remote, given the remote of each volume and mount point."""
     names = []
     for name, mounted in node_remotes.items():
         if not paths_overlap(mounted, remote):

@@ -33,12 +33,12 @@ _SQLITE_PATH = re.compile(r"(?:test\s+-s|cat\s+>)\s+(/[\w./-]+)")
 
 
 def recipe_for(command: Command, script: str) -> str:
-    """The recipe whose example had this very command; empty if none had."""
+    """Return the recipe whose example had this very command; empty if none had."""
     return _EXAMPLES.get((command, _digest(script)), "") if script else ""
 
 
 def recipe_for_dump(dump: str, restore: str) -> str:
-    """The recipe whose example had both commands; empty if none had."""
+    """Return the recipe whose example had both commands; empty if none had."""
     recipe = recipe_for("dump", dump)
     return recipe if recipe == recipe_for("restore", restore) else ""
 
@@ -55,7 +55,7 @@ def _digest(script: str) -> str:
 
 
 def resembled(restore: str) -> str:
-    """The recipe whose example a restore command resembles, even after edits; empty for any other command."""
+    """Return the recipe whose example a restore command resembles, even after edits; empty for any other command."""
     if re.search(r"\btar\b", restore) and re.search("PGDATA|/var/lib/postgresql", restore):
         return "postgresql"
     if re.search(r"\bmbstream\b", restore) and "--prepare" in restore:
@@ -69,7 +69,7 @@ def relies_on_pgdata(restore: str) -> bool:
 
 
 def guarded(restore: str, *, is_pgdata_known: bool) -> str:
-    """The restore command between scripts that supply what its example lacked, and fail unless it left a database."""
+    """Wrap a restore command in scripts that supply what its example lacked, and fail unless it left a database."""
     recipe = resembled(restore)
     before = ""
     after = ""
@@ -95,7 +95,7 @@ def replaced_note(service: str, recipe: str) -> str:
 
 
 def edited_note(service: str, dump: str, restore: str) -> str:
-    """A warning for commands that are like an example; empty for any others."""
+    """Return a warning for commands that are like an example; empty for any others."""
     if "sqlite3" in dump and ".backup" in dump and "tar " not in dump:
         recipe = "sqlite"
     elif resembled(restore) and re.search(r"pg_basebackup|--stream=mbstream", dump):

@@ -15,6 +15,8 @@ from ..point.manifest import ANY_NODE, Use
 from ..point.path_index import PathIndex
 from .swarm_data import DataItem, SwarmData
 
+NAME_IT = "Name it in swarm_data_select, beside the default entry all, to back it up"
+
 
 class ReadOnlyMounts:
     """The read-only bind mounts of a swarm, beside the `wanted` items that get ordinary copies."""
@@ -29,20 +31,20 @@ class ReadOnlyMounts:
         self._data = {node_id: PathIndex(by_node[node_id]) for node_id in swarm.nodes}
 
     def readers(self, item: DataItem) -> list[str]:
-        """The services whose tasks need an item, if it is a local path that is only read and has no ordinary copy."""
+        """Return the services whose tasks need an item, if it is a local path that is only read and has no ordinary copy."""
         is_written = bool(item.writers) and not may_be_own_file(item.data.source)
         if item.data.kind == "volume" or item.obstacle or is_written or item.key in self._wanted:
             return []
         return [use.service for use in item.uses if use.slots and is_needed(self._swarm, use, item.data.source)]
 
-    def why_skipped(self, item: DataItem) -> str:
-        """Why an item with readers gets no optional copy; empty if it gets one."""
+    def skip_reason(self, item: DataItem) -> tuple[str, str]:
+        """Return why an item with readers gets no optional copy, and the remedy if it has one. Both are empty if it gets one."""
         if item.node.id not in self._swarm.facts:
-            return self._swarm.why_unseen(item.node.id)
+            return self._swarm.why_unseen(item.node.id), ""
         data = self._data[item.node.id]
         for outer in (*data.at(item.path), *data.above(item.path)):
             if outer.key in self._wanted:
-                return f"it is a part of {outer.data}, which is backed up"
+                return f"it is a part of {outer.data}, which is backed up", ""
         reason = self._swarm.facts[item.node.id].read_only_paths.get(item.data.source, "")
         if belongs_to_system(self._swarm, item):
             reason = OF_SYSTEM
@@ -50,9 +52,7 @@ class ReadOnlyMounts:
             reason = f"it shares files with {others[0].data}"
             if others[0].path.startswith(f"{item.path}/"):
                 reason += ", so any other files in it would be missing"
-        if reason in ("", MISSING):
-            return reason
-        return f"read-only, and {reason}. Name it in swarm_data_select, beside the default entry all, to back it up"
+        return (reason, "") if reason in ("", MISSING) else (f"read-only, and {reason}", NAME_IT)
 
 
 def belongs_to_system(swarm: SwarmData, item: DataItem) -> bool:
@@ -71,7 +71,7 @@ def is_needed(swarm: SwarmData, use: Use, source: str) -> bool:
 
 
 def eligible_nodes(swarm: SwarmData, item: DataItem) -> list[str]:
-    """See Copy.eligible_nodes.
+    """Return the nodes on which a restore places the copy of a read-only mount, for Copy.eligible_nodes.
 
     A service with local data does not count: the lack of its file may be all that keeps it from starting on empty volumes.
     """

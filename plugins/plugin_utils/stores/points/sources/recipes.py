@@ -38,7 +38,7 @@ class Recipe:
         return assemble(*stream, *self.shared.get(command, ()), f"{self.name}_{command}")
 
     def targets(self, environment: t.Mapping[str, str], targets: t.Collection[str]) -> list[str]:
-        """The mount targets that hold the database. If none does, all of them: the dump then says what is wrong."""
+        """Return the mount targets that hold the database. If none does, all of them: the dump then says what is wrong."""
         directories = [environment.get(self.variable) or self.default_directory]
         directories += [environment.get(name, "") for name in self.more_variables]
         chosen: set[str] = set()
@@ -66,7 +66,7 @@ RECIPES = {
 
 @functools.cache
 def assemble(*names: str) -> str:
-    """One script of the common part and these files, without their comments and empty lines."""
+    """Join the common part and these files into one script, without their comments and empty lines."""
     lines = []
     for name in ("common", *names):
         lines += (_SCRIPTS / f"{name}.sh").read_text(encoding="utf-8").splitlines()

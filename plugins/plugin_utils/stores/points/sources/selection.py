@@ -11,6 +11,7 @@ import functools
 import json
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.data.volumes.locations import ANONYMOUS
 from .....module_utils.encoding import Json
 from .....module_utils.engine.services.activity import Activity
@@ -24,12 +25,13 @@ from .exclusion import Exclusion
 from .groups import BackupGroup, NodeGroups
 from .hidden_volumes import HiddenVolume, find_hidden_volumes
 from .network_storage import readers
-from .read_only import ReadOnlyMounts
+from .read_only import NAME_IT, ReadOnlyMounts
 from .services import Service
 from .settings import Selector, ServiceSettings, overrides_of
 from .swarm_data import PRIVATE, DataItem, SwarmData
 
 _DELETED = "its directory was deleted"
+_EXPENDABLE = "read-only, or declared as shared or not needed"
 
 
 class DataSelection:
@@ -93,7 +95,7 @@ class DataSelection:
         return by_label or any(selector.names_data(item.data) for selector in self.selectors)
 
     def _matching_patterns(self, item: DataItem, use: Use) -> list[str]:
-        """The words of a service's label that name a mount: by volume, as the stack file calls it, or by path."""
+        """Return the words of a service's label that name a mount: by volume, as the stack file calls it, or by path."""
         names = self._names_in_label(item, use)
         return [word for word in self.settings[use.service].patterns if any(is_named(name, [word]) for name in names)]
 
@@ -118,7 +120,7 @@ class DataSelection:
         return readers(item for item in self.swarm.items if item.remote and self._is_named_exactly(item))
 
     def _read_elsewhere(self, item: DataItem) -> list[DataItem]:
-        """The items of other nodes that are backed up in place of this one."""
+        """Return the items of other nodes that are backed up in place of this one."""
         chosen = self._readers.get(item.data, [])
         may_be_shared = item.is_network or item.node.id not in self.swarm.facts
         return chosen if may_be_shared and item not in chosen else []
@@ -133,8 +135,17 @@ class DataSelection:
         return not is_garbage and any(selector.is_all for selector in self.selectors)
 
     def why_skipped(self, item: DataItem) -> str:
-        """Why an item is not backed up; empty if it is."""
-        return self._read_only.why_skipped(item) if self._is_read_by_selected(item) else self._why_unwanted(item)
+        """Return why an item is not backed up, followed by the remedy if there is one; empty if it is backed up."""
+        return say.join(". ", filter(None, self.skip_reason(item)))
+
+    def skip_reason(self, item: DataItem) -> tuple[str, str]:
+        """Return the reason and the remedy of why_skipped() separately."""
+        if self._is_read_by_selected(item):
+            return self._read_only.skip_reason(item)
+        reason = self._why_unwanted(item)
+        if reason and item.remote and not self._read_elsewhere(item):
+            return reason, "Give its exact name in swarm_data_select, beside the default entry all, to back it up"
+        return reason, NAME_IT if reason == _EXPENDABLE else ""
 
     @functools.cached_property
     def _read_only(self) -> ReadOnlyMounts:
@@ -145,7 +156,7 @@ class DataSelection:
 
     def is_optional(self, item: DataItem) -> bool:
         """Whether an item is a small read-only bind mount, which is stored if possible. It is not among the wanted."""
-        return self._is_read_by_selected(item) and not self._read_only.why_skipped(item)
+        return self._is_read_by_selected(item) and not any(self._read_only.skip_reason(item))
 
     @functools.cached_property
     def optional(self) -> list[DataItem]:
@@ -153,20 +164,18 @@ class DataSelection:
 
     def _why_unwanted(self, item: DataItem) -> str:
         if others := self._read_elsewhere(item):
-            return f"network storage that is backed up from {', '.join(other.node.hostname for other in others)}"
+            return "network storage that is backed up from " + say.nodes(other.node.hostname for other in others)
         return self._why_unselected(item)
 
     def _why_unselected(self, item: DataItem) -> str:
         if item.is_network and self._is_named_exactly(item):
             return ""
-        if item.remote:
-            return f"{item.obstacle}. Give its exact name in swarm_data_select, beside the default entry all, to back it up"
         if item.obstacle:
             return item.obstacle
         if self.is_named(item):
             return ""
         if item.is_expendable:
-            return "read-only, or declared as shared or not needed. Name it in swarm_data_select, beside the default entry all, to back it up"
+            return _EXPENDABLE
         if not self._is_in_scope(item):
             return "not selected"
         if item.is_deleted and not item.uses and not item.containers:
@@ -205,7 +214,7 @@ class DataSelection:
         return list(find_hidden_volumes(self.swarm, copied, self.excludes, dumped))
 
     def _unlocated_mounts(self) -> t.Iterator[tuple[Service, Json]]:
-        """The selected mounts of services that have not run, for which no node has reported data."""
+        """Yield the selected mounts of services that have not run, for which no node has reported data."""
         located = {(use.service, use.template) for item in self.swarm.items for use in item.uses}
         for service in self.swarm.services.values():
             if service.has_run:
@@ -229,7 +238,7 @@ class DataSelection:
 
     @property
     def skipped(self) -> list[str]:
-        """What a user might expect in the backup, with the reason why it is not."""
+        """A line for each item that a user might expect in the backup, with the reason why it is left out."""
         lines = []
         for item in self.swarm.items:
             if any(item.remote in ("", other.remote) for other in self._read_elsewhere(item)):
@@ -238,7 +247,7 @@ class DataSelection:
             is_in_use = any(use.slots for use in item.uses) and not item.is_expendable
             if reason and (is_in_use or self._is_in_scope(item) or self.is_named(item)):
                 users = sorted({use.service for use in item.uses}) or item.containers
-                lines.append(f"{item}{' (' + ', '.join(users) + ')' if users else ''}: {reason}")
+                lines.append(say.text(t"{item}{' (' + ', '.join(users) + ')' if users else ''}: {reason}"))
         for service, mount in self._unlocated_mounts():
             if service.facts.activity is Activity.NEVER_STARTED:
                 data = service.data_of(mount, self.swarm.any_node, None)
@@ -252,13 +261,16 @@ class DataSelection:
         """
         for item in self.swarm.items:
             if item.obstacle == PRIVATE and self.is_named(item):
-                yield f"Could not back up {item}: {PRIVATE}. Select only other paths, or move swarm_backup_directory."
+                yield say.text(
+                    t"Could not back up {item}: {PRIVATE}. Select only other paths, or move swarm_backup_directory."
+                )
 
     def _failed_searches(self) -> t.Iterator[str]:
         paths = ", ".join(self.swarm.host_paths)
         for node_id in self.swarm.facts if paths and self.swarm.has_searched else ():
             if node_id not in self.swarm.searched:
-                yield f"Could not look for {paths} on {self.swarm.nodes[node_id].hostname}. Check that host, and run again."
+                node = say.node(self.swarm.nodes[node_id].hostname)
+                yield say.text(t"Could not look for {paths} on {node}. Check that host, and run again.")
 
     def matches(self, selector: Selector) -> bool:
         """Whether an entry of swarm_data_select names anything in this swarm."""
@@ -276,12 +288,12 @@ class DataSelection:
             if settings.problem and (name in owners or self.is_service_selected(name)):
                 yield settings.problem
             if name not in owners and self._lacks_its_database(service):
-                yield (
-                    f"Service {name} has a dump or a recipe, but none of its mounts is backed up. Keep its database on "
-                    f"a named local volume, or name its bind mount in the label {BACKUP}."
+                yield say.text(
+                    t"Service {name} has a dump or a recipe, but none of its mounts is backed up. Keep its database on "
+                    t"a named local volume, or name its bind mount in the label {say.literal(BACKUP)}."
                 )
             if name in owners and is_being_moved(service.spec):
-                yield f"The data of service {name} is being moved. {FINISH_MOVE}."
+                yield say.text(t"The data of service {name} is being moved. {FINISH_MOVE}.")
             elif name in owners and RESTORING in service.spec["Labels"]:
                 yield f"The data of service {name} may be half restored. Run quorate.swarm.restore_data again."
             unmatched = [word for word in settings.patterns if word not in matched[name]]
@@ -302,14 +314,14 @@ class DataSelection:
                 continue
             own = ", ".join(str(item.data) for item in wanted[node_id])
             is_present = node_id in self.swarm.hosts or node.state == "ready"
+            name = say.node(node.hostname)
+            why = self.swarm.why_unseen(node_id)
             if own:
-                yield f"Could not back up {own} of node {node.hostname}: {self.swarm.why_unseen(node_id)}."
+                yield say.text(t"Could not back up {own} of node {name}: {why}.")
             elif is_open_ended and is_present:
                 self.doubtful_nodes.append(node_id)
             elif is_present:
-                self.notes.append(
-                    f"{node.hostname} runs no selected service, and was left out: {self.swarm.why_unseen(node_id)}"
-                )
+                self.notes.append(say.text(t"{name} runs no selected service, and was left out: {why}"))
 
     def _selects_unplaced_service(self) -> bool:
         """Whether a selected service with mounts has no task, or one without a node, so that its data may be anywhere."""
@@ -349,9 +361,9 @@ class DataSelection:
 
 
 def _deleted_note(item: DataItem) -> str:
-    return (
-        f"The {item} was left out: {_DELETED}, and no service mounts it. If you no longer need it, remove it "
-        f"there: docker volume rm {item.data.source}"
+    return say.text(
+        t"The {item} was left out: {_DELETED}, and no service mounts it. If you no longer need it, remove it "
+        t"there: {say.command(t'docker volume rm {item.data.source}')}"
     )
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The services of a swarm, and which volumes and paths their mounts name on each node. Pure."""
+"""The services of a swarm, with the volumes and paths that their mounts name on each node. Pure."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _TEMPLATE = re.compile(r"(\{\{.*?\}\})")
 
 @dataclasses.dataclass(frozen=True)
 class Service:
-    """A service, without what may be secret."""
+    """A service's spec and facts, without the parts that may be secret."""
 
     spec: Json
     facts: ServiceDataInfo
@@ -49,7 +49,7 @@ class Service:
 
     @property
     def is_working(self) -> bool:
-        """A service that lacks only some of its tasks is working, and so is a job between two runs."""
+        """Whether it works. That includes a service that lacks only some of its tasks, and a job between two runs."""
         facts = self.facts
         running = sum(bool(replica.task) for replica in facts.replicas)
         if facts.has_just_crashed and running < 2:
@@ -67,7 +67,7 @@ class Service:
         return [mount for mount in storage.mounts_of(self.spec) if mount.get("Type") in _KINDS and mount.get("Source")]
 
     def values(self, node: Node, slot: int | None) -> dict[str, str]:
-        """What the templates in its mounts stand for on a node. The slot of a global task is its node's ID."""
+        """Return the values of the templates in its mounts on a node. The slot of a global task is its node's ID."""
         known = {"Service.Name": self.name, "Service.ID": self.facts.id, "Node.ID": node.id}
         known["Node.Hostname"] = node.hostname
         if self.is_global or slot is not None:
@@ -75,7 +75,7 @@ class Service:
         return known
 
     def source_of(self, mount: Json) -> str:
-        """The source of a mount. Templates that depend on the node or the task stay unexpanded."""
+        """Return the source of a mount. Templates that depend on the node or the task stay unexpanded."""
         values = {"Service.Name": self.name, "Service.ID": self.facts.id}
         return posixpath.normpath(storage.rendered(mount["Source"], values))
 
@@ -85,7 +85,7 @@ class Service:
         return Use(self.name, mount["Source"], mount["Target"], slots, is_read_only, "" if subpath == "." else subpath)
 
     def data_of(self, mount: Json, node: Node, slot: int | None) -> LocalData:
-        """The volume or path that a mount refers to on a node. Unresolvable templates stay unexpanded."""
+        """Return the volume or path that a mount refers to on a node. Unresolvable templates stay unexpanded."""
         source = storage.rendered(mount["Source"], self.values(node, slot))
         return LocalData(_KINDS[mount["Type"]], posixpath.normpath(source))
 
@@ -98,7 +98,7 @@ class Service:
         return _compiled(pattern).fullmatch(data.source) is not None
 
     def _pattern(self, part: str) -> str:
-        """The regular expression for a part of a name, which may be a template."""
+        """Return the regular expression for a part of a name, which may be a template."""
         if not part.startswith("{{"):
             return re.escape(part)
         known = {"Task.Slot": r"\d+", "Task.ID": _ID, "Task.Name": rf"{re.escape(self.name)}\.\w+\.{_ID}"}
@@ -131,7 +131,7 @@ class MountIndex:
         self._paths: dict[str, PathIndex[Service]] = {}
 
     def naming(self, data: LocalData, node: Node) -> list[tuple[Service, Json]]:
-        """The mounts that name the data on a node, in any slot."""
+        """Return the mounts that name the data on a node, in any slot."""
         name = data.source
         ends = {(name[:start], name[len(name) - end :]) for start, end in self._lengths}
         positions = sorted(position for key in ends for position in self._by_ends.get(key, ()))
@@ -139,7 +139,7 @@ class MountIndex:
         return [(service, mount) for service, mount in candidates if service.mount_names(mount, data, node, None)]
 
     def near(self, data: LocalData, node: Node) -> list[Service]:
-        """The services that name the data, and those that may bind a path above or below it."""
+        """Return the services that name the data, and those that may bind a path above or below it."""
         found = [service for service, dummy in self.naming(data, node)]
         if data.kind != "volume":
             found += self._paths_on(node).overlapping(data.source)
@@ -156,6 +156,6 @@ class MountIndex:
 
 
 def _literal_directory(path: str) -> str:
-    """A path up to the first name that has a template."""
+    """Return a path up to the first name that has a template."""
     start, template, dummy = path.partition("{{")
     return posixpath.dirname(start) if template else path

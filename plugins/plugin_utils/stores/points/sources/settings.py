@@ -127,7 +127,7 @@ class ServiceSettings:
 
 
 def _problems(given: t.Mapping[str, t.Any], recipe: str, method: str) -> list[str]:
-    """Unknown settings and values. Commands are never quoted, as they may contain a password."""
+    """Name the unknown settings and values. Commands are never quoted, as they may contain a password."""
     problems = [f"there is no setting {name}" for name in sorted(map(str, given.keys() - set(BACKUP_SETTINGS)))]
     if recipe and recipe not in RECIPES:
         problems.append(f"the recipe is {recipe!r} instead of {', '.join(RECIPES)}")
@@ -139,7 +139,7 @@ def _problems(given: t.Mapping[str, t.Any], recipe: str, method: str) -> list[st
 
 
 def overrides_of(services: t.Mapping[str, t.Any], name: str) -> t.Mapping[str, t.Any]:
-    """The entry of a service in swarm_data_services. Raises Refused."""
+    """Return the entry of a service in swarm_data_services. Raises Refused."""
     entry = services.get(name) or {}
     if not isinstance(entry, t.Mapping):
         remedy = f"Give a dictionary with any of {', '.join(BACKUP_SETTINGS)}"

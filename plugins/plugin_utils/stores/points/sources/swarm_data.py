@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which data each node of a swarm holds, and which services use it. Pure."""
+"""Find which data each node of a swarm holds, and which services use it. Pure."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import functools
 import glob
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.data.files.optional_paths import may_be_own_file
 from .....module_utils.data.volumes.lineage import Lineage
 from .....module_utils.data.volumes.locations import ANONYMOUS
@@ -38,7 +39,7 @@ PRIVATE = "it has the swarm's state or archives, which the workers must not be a
 
 
 def point_directory(backup_directory: str) -> str:
-    """Where a manager keeps the raft archive of its last recovery point, apart from the archives of backup."""
+    """Return where a manager keeps the raft archive of its last recovery point, apart from the archives of backup."""
     return backup_directory.rstrip("/") + POINT_DIRECTORY_SUFFIX
 
 
@@ -60,7 +61,7 @@ class DataItem:
     is_deleted: bool = False  #: whether it is a volume whose directory was deleted
 
     def __str__(self) -> str:
-        return f"{self.data} on {self.node.hostname}"
+        return say.text(t"{self.data} on {say.node(self.node.hostname)}")
 
     @property
     def key(self) -> tuple[str, LocalData]:
@@ -83,7 +84,7 @@ class SwarmData:
     def __init__(self, play: Play, swarm: Swarm) -> None:
         view = swarm.view.facts
         if view.data is None or view.workloads is None:
-            attempted = f"read the services and volumes of swarm {swarm.cluster_id}"
+            attempted = say.text(t"read the services and volumes of {say.swarm(swarm.cluster_id)}")
             raise Refused(attempted, "its manager did not list them", "Run again, as a user who becomes root")
         self.swarm = swarm
         self.workloads = workloads_of(play, swarm.view, swarm.infos.values())
@@ -108,7 +109,7 @@ class SwarmData:
         self.searched = {node_id: result.storage.paths for node_id, result in results.items() if result}
 
     def data_root(self, node_id: str) -> str:
-        """The data root of a node's engine. Empty for a node that has not answered."""
+        """Return the data root of a node's engine. Empty for a node that has not answered."""
         return (self.swarm.infos[self.hosts[node_id]].facts.engine.root_dir or "") if node_id in self.hosts else ""
 
     def is_system_path(self, path: str, node_id: str = "") -> bool:
@@ -152,7 +153,7 @@ class SwarmData:
         return any(f"{source}/".startswith(f"{path}/") for source in sources)
 
     def why_unseen(self, node_id: str) -> str:
-        """Why nothing is known of the volumes of a node."""
+        """Return why nothing is known of the volumes of a node."""
         if node_id not in self.hosts:
             return "no host of this run is that node"
         info = self.swarm.infos[self.hosts[node_id]]
@@ -178,13 +179,13 @@ class SwarmData:
         return found
 
     def locate(self, claims: Claims | None = None) -> list[TaskData]:
-        """Where the current data of each task is."""
+        """Find the node with the current data of each task."""
         tasks = [task for service in self.services.values() for task in service.facts.tasks]
         hosts = {node_id: facts.storage for node_id, facts in self.facts.items() if facts.storage}
         return locate_data(dataclasses.replace(self.workloads, tasks=tasks), hosts, claims)
 
     def eligible_nodes(self, service: Service) -> list[Node]:
-        """The nodes that meet the constraints of a service, whatever their state."""
+        """Return the nodes that meet the constraints of a service, whatever their state."""
         return [place.node for place in self.workloads.places if qualifies(place, service.spec["TaskTemplate"])]
 
     @property
@@ -240,7 +241,7 @@ class SwarmData:
         return [LocalData("bind mount", path) for path in paths if "{{" not in path]
 
     def remote_of(self, node_id: str, data: LocalData) -> str:
-        """The network storage behind a name on a node that has answered; empty for local data."""
+        """Return the network storage behind a name on a node that has answered; empty for local data."""
         facts = self.facts[node_id]
         if data.kind == "volume":
             return facts.remotes.get(data.source, "")
@@ -254,7 +255,7 @@ class SwarmData:
         return dataclasses.replace(item, obstacle=obstacle, is_network=True, remote=remote, lineage=None)
 
     def assumed_item(self, node: Node, data: LocalData, mount: Json) -> DataItem:
-        """What a node would hold, going by the spec of a mount alone."""
+        """Build the item that a node would hold, from the spec of a mount alone."""
         if data.kind != "volume":
             item = self._item(node, data, "", data.source)
             return dataclasses.replace(item, is_network=item.obstacle == _NETWORK_PATH)
@@ -276,7 +277,7 @@ class SwarmData:
         return ""
 
     def _private_paths(self, node: Node) -> list[str]:
-        """The known paths of a node that must not be backed up.
+        """Return the known paths of a node that must not be backed up.
 
         The node checks again, and also finds private files elsewhere.
         """
@@ -285,7 +286,7 @@ class SwarmData:
         return [state or "", *self.archive_directories(host)]
 
     def archive_directories(self, host: str) -> list[str]:
-        """Where backup and backup_data keep the raft archives of a host."""
+        """Return where backup and backup_data keep the raft archives of a host."""
         own = self._own_directories.get(host, self._backup_directory)
         return [own, point_directory(self._backup_directory)]
 

@@ -18,6 +18,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.archive.retention import series_of
 from .....module_utils.archive.sheet_file import STORED_SHEET
 from .....module_utils.archive.shell_output import strip_shell_output
@@ -82,7 +83,7 @@ class RepositoryListing:
         return [path for path in self.unreadable if path.startswith(VOLUMES)]
 
     def data_of(self, point_id: str) -> dict[str, list[str]]:
-        """The IDs of the snapshots that may have data of a point, by their store."""
+        """Return the IDs of the snapshots that may have data of a point, by their store."""
         found = _by_store(
             (self.snapshots.stores[snapshot], snapshot) for snapshot in self.snapshots.data.get(point_id, ())
         )
@@ -94,7 +95,7 @@ class RepositoryListing:
     def require_whole(self) -> None:
         """Raise Refused if restic has skipped a snapshot, because data that looks unused might belong to a skipped point."""
         for store, problem in self.failures.items():
-            raise Refused("apply retention", f"{store} cannot be listed. {problem}", "Nothing was removed")
+            raise Refused("apply retention", t"{store} cannot be listed. {problem}", "Nothing was removed")
         if self.unreadable:
             raise Refused(
                 "apply retention",
@@ -108,7 +109,7 @@ class Catalog:
     """The recovery points of a repository. Every method raises SwarmError."""
 
     def __init__(self, repository: Repository, *, needs_all_points: bool = False) -> None:
-        """`needs_all_points` is for a caller that chooses the newest point, and so must not overlook one."""
+        """With `needs_all_points`, an unreadable snapshot is an error, as it must be when the newest point is chosen."""
         require_restic(where="the controller")
         self.repository = repository
         self._needs_all_points = needs_all_points
@@ -159,9 +160,8 @@ class Catalog:
         self.repository.add_quick_keys()
         if not had_other_password:
             return f"{file} is deleted, but the password is still the one that earlier copies of that directory contain"
-        moved = f"{repository.label} now opens only with its new password" + (
-            f", and {file} is deleted" if file else ""
-        )
+        deletion = f", and {file} is deleted" if file else ""
+        moved = f"{repository.label} now opens only with its new password{deletion}"
         return f"{moved}. The old password and an earlier copy of the repository can still decrypt its backups"
 
     def open_stores(self, stores: t.Collection[str]) -> dict[str, SwarmError]:
@@ -224,14 +224,16 @@ class Catalog:
         return any(missing)
 
     def _vanished(self) -> Refused:
-        remedy = f"Mount its disk, or bring it back. To start anew there, run once with -e {ALLOW_NEW}=true"
+        remedy = say.text(
+            t"Mount its disk, or bring it back. To start anew there, run once with {say.options({ALLOW_NEW: 'true'})}"
+        )
         if not self.repository.initialize:
             remedy += ", and set its key initialize to true"
         cause = f"an earlier backup used a repository at {self.repository}, and it is no longer there"
         return Refused(f"open {self.repository.variable}", cause, remedy)
 
     def listed(self) -> list[ListedPoint]:
-        """The recovery points, newest first, without those in `skipped`."""
+        """Return the recovery points, newest first, without those in `skipped`."""
         self.repository.require_points()
         listing = self._points.with_timeout(OPEN_TIMEOUT).listing("--no-lock")
         self.last_listing = listing.snapshots
@@ -242,8 +244,8 @@ class Catalog:
             raise CopyFailed(
                 "find the newest recovery point",
                 f"restic cannot read {abridged(self.skipped)}, which may be newer than the others",
-                "Check the storage, and run again. If these files are damaged, move them out of the repository. "
-                f"To choose one of the others ({points.format_points(listed) or 'none can be read'}), add -e swarm_recovery_point=ID",
+                t"Check the storage, and run again. If these files are damaged, move them out of the repository. "
+                t"To choose one of the others ({points.format_points(listed) or 'none can be read'}), add {say.options({'swarm_recovery_point': 'ID'})}",
             )
         return listed
 
@@ -278,12 +280,12 @@ class Catalog:
         return point
 
     def _amendments(self, listed: ListedPoint) -> list[dict[str, t.Any]]:
-        """The amendments of a point in the last listing, newest first."""
+        """Return the amendments of a point in the last listing, newest first."""
         found = with_tags(self.last_listing or (), _AMENDMENT_TAG, *tags_of(listed.cluster_id, listed.id))
         return sorted(found, key=serial_of, reverse=True)
 
     def amend(self, listed: ListedPoint, review: Review) -> None:
-        """Store another review for a point, beside its own snapshot."""
+        """Store a newer review of a point as a further snapshot."""
         point = dataclasses.replace(self.read(listed), review=review)
         serial = max(map(serial_of, self._amendments(listed)), default=0) + 1
         tags = [_AMENDMENT_TAG, *tags_of(point.cluster_id, point.id), f"serial={serial}"]
@@ -293,7 +295,7 @@ class Catalog:
         self._manifests[listed.snapshot] = point
 
     def preview(self, point: Point) -> ListedPoint:
-        """Let read() return a point that is about to be written."""
+        """Cache a point that is about to be written, so that read() returns it."""
         self._manifests[point.id] = point
         return ListedPoint(
             point.id, point.cluster_id, point.is_complete, point.id, contents=digest_of(contents_of(point))
@@ -370,7 +372,7 @@ class Catalog:
             store_note(self._volumes, [UNPRUNED_TAG, f"point={point_id(now)}"])
 
     def prune(self, *, wait: bool) -> None:
-        """Delete what belongs to no snapshot, including the packs of unfinished uploads."""
+        """Delete the data that no snapshot uses, including the packs of unfinished uploads."""
         with self._room():
             errors = []
             for part in (*self.stores, POINTS):  # one at a time: each may use half of the free space
@@ -384,12 +386,12 @@ class Catalog:
                 raise errors[0]
 
     def index_uploads(self, uploads: t.Iterable[Note]) -> None:
-        """Let the next backup reuse all that an unfinished one has sent. restic writes an index only every ten minutes."""
+        """Index the packs of unfinished uploads, so that the next backup reuses them. restic writes an index only every ten minutes."""
         stores = {upload.store for upload in uploads}
         for_each(lambda store: self.repository.restic(store).run_once(["rebuild-index", "--quiet"]), stores)
 
     def free_bytes(self) -> float:
-        """The free space of the repository. A remote backend counts as unlimited."""
+        """Return the free space of the repository. A remote backend counts as unlimited."""
         return shutil.disk_usage(directory.nearest_existing(self._directory)).free if self._directory else math.inf
 
     def _prune(self, restic: ResticProgram, *, wait: bool) -> None:

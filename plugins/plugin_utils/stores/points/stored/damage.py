@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.listing import abridged
 from ..access.repository import VOLUMES, Repository
 from ..point.manifest import Point
@@ -51,7 +52,7 @@ class RepositoryDamage:
         return self._misleads_index or bool(self and not self.snapshots)
 
     def by_point(self, cluster_id: str) -> dict[str, set[str]]:
-        """The damaged snapshots of one swarm."""
+        """Return the damaged snapshots of one swarm."""
         found = collections.defaultdict(set)
         for snapshot in self.snapshots:
             if snapshot.cluster_id == cluster_id:
@@ -59,10 +60,10 @@ class RepositoryDamage:
         return dict(found)
 
     def failures_of(self, point: Point) -> list[str]:
-        """Why a new point is not complete."""
+        """Return the failures that this damage causes in a new point."""
         names = point.names_of(self.by_point(point.cluster_id).get(point.id, ()))
         if names:
-            return [f"The repository had lost content of {abridged(names)} when this point was stored."]
+            return [say.text(t"The repository had lost content of {abridged(names)} when this point was stored.")]
         return ["It may rest on packs that the repository had lost when it was stored."] if self.spreads else []
 
     def describe(self, repository: Repository) -> str:
@@ -76,7 +77,8 @@ class RepositoryDamage:
         }
         parts = [f"The repository {repository.label} is DAMAGED (found at {self.found}), so retention is suspended."]
         parts += [f"{title}: {abridged(names)}." for title, names in facts.items() if names]
-        return " ".join([*parts, *(self._repair(repository) if self._misleads_index else self._removal(repository))])
+        parts += self._repair(repository) if self._misleads_index else self._removal(repository)
+        return say.join(" ", parts)
 
     def _repair(self, repository: Repository) -> t.Iterator[str]:
         yield "If you have intact copies of these files, put them back."
@@ -94,4 +96,4 @@ class RepositoryDamage:
             return
         yield "New points are not affected, and the other copies in the affected points can still be restored."
         for cluster_id in sorted({snapshot.cluster_id for snapshot in self.snapshots}):
-            yield f"To remove them: {repository.removal_command(cluster_id, self.by_point(cluster_id))}"
+            yield say.text(t"To remove them: {repository.removal_command(cluster_id, self.by_point(cluster_id))}")

@@ -38,7 +38,7 @@ class DamageCheck:
     """Checks one repository, for all swarms in it."""
 
     def __init__(self, repository: Repository, listing: list[dict[str, t.Any]] | None = None) -> None:
-        """`listing` has the snapshots of `points`, if the caller has just listed them."""
+        """Use `listing` as the snapshots of `points`, if the caller has just listed them."""
         self._repository = repository
         self._listing = listing
         self._points = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT)
@@ -52,14 +52,14 @@ class DamageCheck:
         return sorted(with_tags(self._of_points, *_TAGS.split(",")), key=serial_of)
 
     def recorded(self) -> RepositoryDamage:
-        """The findings of the last check. An unreadable record is ignored."""
+        """Read the findings of the last check. An unreadable record is ignored."""
         try:
             return self.read_record()
         except SwarmError:
             return RepositoryDamage()
 
     def read_record(self) -> RepositoryDamage:
-        """The record; empty if there is none or it is damaged. Raises SwarmError if its content is unknown."""
+        """Read the damage record. It is empty if there is none or it is damaged. Raises SwarmError if its content is unknown."""
         if not self._records:
             return RepositoryDamage()
         try:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide what a host gets of a repository for one task: its own store, and a loan of the other snapshots that it needs."""
+"""Decide which parts of a repository a host can access during one task: its own store, and a loan of the other snapshots that it needs."""
 
 from __future__ import annotations
 
@@ -101,11 +101,9 @@ def _lend(repository: Repository, files: RepositoryFiles, stores: t.Sequence[str
     def look_in(store: str) -> tuple[LendingStore, t.Iterable[str]] | OSError | Refused | None:
         try:
             found = _matches(ids, files.below(store).names(SNAPSHOTS)).values()
-            return (
-                (LendingStore(files.below(store), master_key(repository, files.below(store), store)), found)
-                if found
-                else None
-            )
+            if not found:
+                return None
+            return LendingStore(files.below(store), master_key(repository, files.below(store), store)), found
         except (OSError, Refused) as error:
             return error
 

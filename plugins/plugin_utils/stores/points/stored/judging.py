@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read what a repository knows of the quality of a swarm's copies. It runs restic on the controller."""
+"""Read the records on suspect, verified and damaged copies of a swarm. It runs restic on the controller."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.errors import SwarmError
 from ..point.hindsight import review_of, with_verifications
 from ..point.judgement import Judgement
@@ -38,7 +39,7 @@ def read_judgement(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Judgeme
 def read_review(
     catalog: Catalog, listed: t.Sequence[ListedPoint], manifests: t.Iterable[Point] | None = None
 ) -> Review:
-    """The part of the judgement that holds in every repository with these points.
+    """Read the review of these points with their verifications. It holds in every repository that has them.
 
     A caller that must not skip an unreadable point passes its own reader of their `manifests`.
     """
@@ -54,16 +55,16 @@ def read_review(
 
 
 def read_stored_review(catalog: Catalog, listed: t.Iterable[ListedPoint]) -> Review:
-    """The review of these points, without the verifications since the newest one."""
+    """Return the review of these points, without the verifications since the newest one."""
     unread: list[str] = []
     review = review_of(_readable(catalog, listed, unread))
     return dataclasses.replace(review, unread=unread)
 
 
 def _note(subject: str, error: SwarmError, unread: list[str]) -> None:
-    """Unless a skipped record is damaged for good, it may say that some copy must be kept."""
+    """Add a record to `unread`, unless it is proven to be damaged. It may say that some copy must be kept."""
     if not is_unreadable_for_good(error):
-        unread.append(f"{subject} cannot be read: {error}")
+        unread.append(say.text(t"{subject} cannot be read: {error}"))
 
 
 def _damage(catalog: Catalog, unread: list[str]) -> RepositoryDamage:
@@ -91,7 +92,7 @@ def _readable(catalog: Catalog, listed: t.Iterable[ListedPoint], unread: list[st
 
 
 def _relevant(review: Review, verified: t.Sequence[Verified]) -> t.Sequence[Verified]:
-    """The verification results worth loading.
+    """Select the verification results that can change the review.
 
     Each result requires reading a manifest. Without a failure, only the checks that the review lacks matter.
     """

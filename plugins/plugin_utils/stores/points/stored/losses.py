@@ -28,7 +28,7 @@ _TRAILER = 4
 
 @dataclasses.dataclass(frozen=True)
 class Losses:
-    """What is proven about one restic repository. The object is falsy if that is nothing."""
+    """The proven losses of one restic repository. The object is falsy if there are none."""
 
     missing_packs: list[str]
     corrupt_packs: list[str]
@@ -88,7 +88,7 @@ def proving_losses(restic: ResticProgram) -> t.Iterator[None]:
 
 
 def read_file(restic: ResticProgram, snapshot: str, name: str) -> bytes:
-    """The content of a file at the top of a snapshot. Raises SwarmError, which shows_damage() if a loss is proven."""
+    """Read a file at the top of a snapshot. Raises SwarmError, which shows_damage() if a loss is proven."""
     with proving_losses(restic):
         return restic.read(["dump", "--no-lock", snapshot, f"/{name}"])
 
@@ -99,7 +99,7 @@ def is_unreadable_for_good(error: SwarmError) -> bool:
 
 
 def corrupt_snapshots(repository: Repository, part: str) -> set[str]:
-    """The snapshot files whose hash is wrong. Only a directory can prove that: a backend may have cut its reply short."""
+    """Return the snapshot files whose hash is wrong. Only a directory can prove that: a backend may have cut its reply short."""
     if not repository.local_path:
         return set()
     return {path.name for path in damaged_files(Path(repository.local_path, part), SNAPSHOTS)}
@@ -110,7 +110,7 @@ def _short_ids(ids: t.Iterable[str]) -> set[str]:
 
 
 def _repeated_errors(restic: ResticProgram) -> list[ResticFailed]:
-    """The errors of two checks; empty if one of them passes.
+    """Run restic check up to twice, and return both errors; none if one of the checks passes.
 
     The check takes no lock, which would block other swarms' backups, so their retention can cause transient errors.
     """

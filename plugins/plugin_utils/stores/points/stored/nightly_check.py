@@ -36,7 +36,7 @@ _RECORD = "checked-1.json"
 
 @dataclasses.dataclass(frozen=True)
 class PassedCheck:
-    """These index files have all content of these snapshots."""
+    """The record of a successful check: these index files have all content of these snapshots."""
 
     walked: int  #: when all trees were last walked, in seconds since 1970
     snapshots: list[str]
@@ -49,7 +49,7 @@ class PassedCheck:
 
 
 def find_new_losses(repository: Repository, store: str) -> Losses:
-    """Like find_losses(), for a store without known damage. Raises SwarmError."""
+    """Check a store without known damage, like find_losses() but without the snapshots that have passed. Raises SwarmError."""
     # It also has the cache for the view: restic would drop the hidden snapshots from the usual one.
     directory = cache_directory(repository.controller_environment) / (
         repository.swarm_label + store.removeprefix(VOLUMES)

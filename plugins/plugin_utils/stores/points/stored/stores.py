@@ -13,6 +13,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from .....module_utils import say
 from .....module_utils.data.store.note_tags import store_note
 from .....module_utils.errors import CopyFailed, SwarmError
 from .....module_utils.restic.restic_program import OPEN_TIMEOUT, UNLOCK, Listing, NoRepository
@@ -52,7 +53,7 @@ class StoresListing:
 
 
 def for_each[T, U](work: t.Callable[[T], U], items: t.Iterable[T]) -> list[U]:
-    """Do some work on several stores at the same time. An error is raised only after all have had their turn."""
+    """Call a function for several stores in parallel. An error is raised only after all have had their turn."""
     with concurrent.futures.ThreadPoolExecutor(_AT_ONCE) as pool:
         return [future.result() for future in [pool.submit(work, item) for item in items]]
 
@@ -140,7 +141,7 @@ def open_stores(repository: Repository, stores: t.Collection[str], of_points: Sn
             except SwarmError as error:
                 return error
             except OSError as error:
-                return CopyFailed(f"open {store}", str(error), "Check the storage, and run again")
+                return CopyFailed(f"open {store}", say.quoted(error), "Check the storage, and run again")
             return None
 
         problems = for_each(problem_of, wanted)
@@ -148,7 +149,7 @@ def open_stores(repository: Repository, stores: t.Collection[str], of_points: Sn
 
 
 def _seal_earlier_data(repository: Repository, stores: t.Sequence[str]) -> None:
-    """Keep retention away from the data in stores that have outlived `points`. Its seals may have been lost too."""
+    """Seal the data in stores that have outlived `points`, so that retention keeps it. Its seals may have been lost too."""
     found = list_stores(repository, [VOLUMES, *stores]).snapshots if stores else []
 
     def points_with(tag: str) -> set[tuple[str, str]]:

@@ -31,7 +31,7 @@ class VerificationStore:
     def __init__(
         self, repository: Repository, listing: list[dict[str, t.Any]] | None = None, timeout: int = OPEN_TIMEOUT
     ) -> None:
-        """`listing` has the snapshots of `points`, if the caller has just listed them."""
+        """Use `listing` as the snapshots of `points`, if the caller has just listed them."""
         self._listing = listing
         self._restic = repository.restic(POINTS).with_timeout(timeout)
 
@@ -42,7 +42,7 @@ class VerificationStore:
         return self._restic.snapshots("--no-lock", "--tag", TAG)
 
     def _snapshots_of(self, cluster_id: str) -> list[dict[str, t.Any]]:
-        """The record snapshots of a swarm, oldest first. They are numbered, because the clocks of controllers may differ."""
+        """Return the record snapshots of a swarm, oldest first. They are numbered, because the clocks of controllers may differ."""
         return sorted(
             (snapshot for snapshot in self._snapshots if tag_value(snapshot, "swarm") == cluster_id), key=serial_of
         )

@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists of archives and recovery points as text."""
+"""Format lists of archives and recovery points."""
 
 from __future__ import annotations
 
 import collections
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.listing import abridged, counted, size_text
 from .....module_utils.results.archive_info import StoredArchive
 from ....framework.planning.lines import Row, with_brief
@@ -25,16 +26,16 @@ def point_lines(place: str, points: t.Sequence[PointOverview]) -> list[str]:
         above = None
         for point in own:
             notes = [point.problem] if point.problem else []
-            notes += [f"SUSPECT: {reason}" for reason in point.suspect]
-            notes += [f"Kept: {text}" for text in point.kept]
+            notes += [say.text(t"SUSPECT: {reason}") for reason in point.suspect]
+            notes += [say.text(t"Kept: {text}") for text in point.kept]
             if point.content != above:
-                notes.append(f"Content: {abridged(point.content, _MOST_CONTENT) or 'unknown'}")
+                notes.append(say.text(t"Content: {abridged(point.content, _MOST_CONTENT) or 'unknown'}"))
             above = point.content
             verification = _verification(point.verification)
             row = {"RECOVERY POINT": point.id, **_cells(point), "NOTES": verification}
             names = [(node.hostname, node.host) for node in point.nodes]
-            lines.append(with_brief(f"  {point.id}  {_columns(point)}  {verification}", row, node_names=names))
-            lines += [with_brief(f"    {note}", {**dict.fromkeys(row, ""), "NOTES": note}) for note in notes]
+            lines.append(with_brief(t"  {point.id}  {_columns(point)}  {verification}", row, node_names=names))
+            lines += [with_brief(t"    {note}", {**dict.fromkeys(row, ""), "NOTES": note}) for note in notes]
     return lines or [f"No recovery points in {place}"]
 
 
@@ -51,7 +52,7 @@ def archive_lines(place: str, archives: t.Sequence[StoredArchive]) -> list[str]:
             if notes and (archive.problem or notes != above):
                 rows.append({**dict.fromkeys(rows[0], ""), "ARCHIVE": notes})
             above = notes
-            lines.append(with_brief(f"  {archive.name}  {_columns(archive)}  {notes}".rstrip(), *rows))
+            lines.append(with_brief(say.text(t"  {archive.name}  {_columns(archive)}  {notes}").rstrip(), *rows))
     return lines or [f"No archives in {place}"]
 
 
@@ -62,7 +63,8 @@ def _by_swarm[Backup: (StoredArchive, PointOverview)](
     for backup in backups:
         by_swarm[backup.cluster_id].append(backup)
     for cluster_id, own in by_swarm.items():
-        yield f"Swarm {cluster_id} has {counted(len(own), noun)} in {place}, newest first:", own
+        swarm = say.capitalized(say.swarm(cluster_id))
+        yield say.text(t"{swarm} has {counted(len(own), noun)} in {place}, newest first:"), own
 
 
 def _cells(backup: StoredArchive | PointOverview) -> Row:
@@ -79,5 +81,5 @@ def _verification(last: VerificationSummary | None) -> str:
     if last is None:
         return "no verification recorded"
     if last.failed:
-        return f"verification FAILED at {last.time}: {abridged(last.failed)}"
+        return say.text(t"verification FAILED at {last.time}: {abridged(last.failed)}")
     return f"{counted(last.copies, 'volume')} verified at {last.time}"

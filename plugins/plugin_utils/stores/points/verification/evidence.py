@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What verify_backup and health read from the repository, and write to it. A bad swarm does not hide the others."""
+"""Read recovery points for verify_backup and health, and store verification results. A bad swarm does not hide the others."""
 
 from __future__ import annotations
 
@@ -48,13 +48,13 @@ def choose_each(
     if not chosen:
         raise next(iter(errors.values()))
     is_latest = str(wanted).strip().lower() == "latest"
-    return chosen, [say.text(t"swarm {cluster_id}: {error}") for cluster_id, error in errors.items() if is_latest]
+    return chosen, [say.swarm_label(cluster_id) + str(error) for cluster_id, error in errors.items() if is_latest]
 
 
 def read_each(
     catalog: Catalog, wanted: t.Any, cluster_ids: t.Sequence[str], named: t.Mapping[str, t.Any] | None = None
 ) -> ChosenPoints:
-    """Read what a restore of each swarm would take, and the newer copies that it would pass over. Raises SwarmError."""
+    """Read the copies that a restore of each swarm would take, and the newer copies that it would pass over. Raises SwarmError."""
     listed = catalog.listed()
     bases, problems = choose_each(listed, wanted, cluster_ids)
     found = ChosenPoints([], problems)
@@ -67,17 +67,17 @@ def read_each(
             if chosen.point.archive or not chosen.is_exact:
                 chosen = history.best_with_archive(Path(create_temporary_directory()))
         except SwarmError as error:
-            problems.append(f"swarm {base.cluster_id}, recovery point {base.id}: {error}")
+            problems.append(say.text(t"{say.swarm_label(base.cluster_id, ', ')}recovery point {base.id}: {error}"))
         if chosen:
             found.chosen.append(chosen)
             found.failed_archives.extend(_verified(store, base.cluster_id)[0].failed_archives)
             found.passed_over.extend(_passed_over(catalog, chosen))
-            problems += [f"swarm {base.cluster_id}: {problem}" for problem in chosen.problems]
+            problems += [say.text(t"{say.swarm_label(base.cluster_id)}{problem}") for problem in chosen.problems]
     return found
 
 
 def _passed_over(catalog: Catalog, chosen: ChosenPoint) -> t.Iterator[Point]:
-    """The newer copies that a restore would skip.
+    """Yield the newer copies that a restore would skip.
 
     A copy whose companion is missing is left out, because a check command needs all data of its service.
     """
@@ -104,9 +104,10 @@ def record(catalog: Catalog, records: t.Sequence[VerificationRecord], *, check_m
         try:
             store.add(results, Path(create_temporary_directory()), {point.id for point in catalog.listed()})
         except SwarmError as error:
-            problems.append(
-                f"The results for swarm {results.cluster_id} were not recorded, so health will not show them. {error}"
+            problem = say.text(
+                t"The results for {say.swarm(results.cluster_id)} were not recorded, so health will not show them. {error}"
             )
+            problems.append(problem)
     return RecordedResults(problems, changed=len(problems) < len(records))
 
 
@@ -116,7 +117,7 @@ def readiness_after(
     records: t.Iterable[VerificationRecord],
     others: t.Sequence[Repository],
 ) -> t.Iterator[Readiness]:
-    """The readiness of each swarm after a verification with these results, whether or not they could be recorded."""
+    """Yield the readiness of each swarm after a verification with these results, whether or not they could be recorded."""
     results = {entry.cluster_id: entry.volumes for entry in records}
     for cluster_id in cluster_ids:
         try:
@@ -132,7 +133,7 @@ def readiness_after(
 
 
 def all_verified(catalog: Catalog, cluster_id: str, others: t.Iterable[Repository]) -> list[Verified]:
-    """The verifications of a swarm as of the catalog's last listing, and those that have passed in other repositories."""
+    """Return the verifications of a swarm as of the catalog's last listing, and those that have passed in other repositories."""
     own, dummy = _verified(VerificationStore(catalog.repository, catalog.last_listing), cluster_id)
     return with_passes_in(others, cluster_id, own.volumes)
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.errors import SwarmError
 from .....module_utils.restic.proof import suspects_index, suspects_packs
@@ -19,7 +20,7 @@ from ..stored.stores import all_stores
 
 
 def with_proven_losses(repository: Repository, options: Json, result: Json, stores: t.Iterable[str]) -> Json:
-    """The result of swarm_data_verify, in which an untested trial has failed if the repository has lost its data.
+    """Mark each untested trial in a result of swarm_data_verify as failed if the repository has lost its data.
 
     `stores` are those from which the host has read.
     """
@@ -28,13 +29,13 @@ def with_proven_losses(repository: Repository, options: Json, result: Json, stor
     if corrupt:
         remedy = _record_corruption(repository, "\n".join(trials[number]["problem"] for number in corrupt))
         last = trials[corrupt[-1]]
-        trials[corrupt[-1]] = {**last, "problem": f"{last['problem']} {remedy}"}
+        trials[corrupt[-1]] = {**last, "problem": say.text(t"{last['problem']} {remedy}")}
     untested = [number for number, trial in enumerate(trials) if trial["result"] == "untested"]
     if not untested and not corrupt:
         return result
     for number in untested:
         if suspects_index(problem := trials[number]["problem"]):
-            trials[number] = {**trials[number], "problem": f"{problem} {repository.index_repair(*stores)}"}
+            trials[number] = {**trials[number], "problem": say.text(t"{problem} {repository.index_repair(*stores)}")}
     try:
         intact = _intact_snapshots(repository) if untested else set()
     except SwarmError:
@@ -42,7 +43,7 @@ def with_proven_losses(repository: Repository, options: Json, result: Json, stor
     for number in untested:
         needed = (options["snapshots"][int(index)]["snapshot"] for index in options["trials"][number]["snapshots"])
         if not all(_is_among(snapshot, intact) for snapshot in needed):
-            problem = f"The repository has lost data of this copy. {trials[number]['problem']}"
+            problem = say.text(t"The repository has lost data of this copy. {trials[number]['problem']}")
             trials[number] = {**trials[number], "result": "failed", "problem": problem}
     return {**result, "trials": trials}
 
@@ -56,11 +57,13 @@ def _record_corruption(repository: Repository, errors: str) -> str:
     with contextlib.suppress(SwarmError):
         if damage := DamageCheck(repository).check(errors):
             return damage.describe(repository)
-    return "New backups may reuse the corrupt data. To find it, add -e verify_backup_read_parts=1"
+    return say.text(
+        t"New backups may reuse the corrupt data. To find it, add {say.options({'verify_backup_read_parts': '1'})}"
+    )
 
 
 def _intact_snapshots(repository: Repository) -> set[str]:
-    """The listed snapshots of all stores, without those that are proven to be damaged. Raises SwarmError."""
+    """Return the listed snapshots of all stores, without those that are proven to be damaged. Raises SwarmError."""
     listed = set()
     damaged = set()
     for store in all_stores(repository):

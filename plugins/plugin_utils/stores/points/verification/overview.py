@@ -15,7 +15,8 @@ import dataclasses
 import functools
 import typing as t
 
-from .....module_utils.errors import BadArchive, SwarmError
+from .....module_utils import say
+from .....module_utils.errors import BadArchive, SwarmError, error_text
 from .....module_utils.listing import abridged
 from .....module_utils.restic.proof import shows_damage
 from .....module_utils.restic.restic_program import OPEN_TIMEOUT
@@ -87,7 +88,7 @@ def read_overview(repository: Repository, *, inspect: int, cluster_id: str = "")
         repository.require_points()
         listing = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT).listing("--no-lock")
     except (SwarmError, OSError) as error:
-        return RepositoryOverview(repository.label, [], [str(error)])
+        return RepositoryOverview(repository.label, [], [error_text(error)])
     if listing.unreadable:
         problems.append(f"restic cannot read these files in {POINTS}/snapshots: {abridged(listing.unreadable)}.")
     catalog.last_listing = listing.snapshots
@@ -145,7 +146,7 @@ def _suspects(listed: ListedPoint, sample: Point, judgement: Judgement) -> t.Ite
         doubt = doubts.get(copy.lineage)
         if doubt and doubt.flaw not in (Flaw.COMPANION, Flaw.DAMAGED):
             is_known = sample.id == listed.id or not copy.flaw
-            yield sample.describe(copy) + (f": {doubt.reason}" if is_known else "")
+            yield sample.describe(copy) + (say.text(t": {doubt.reason}") if is_known else "")
 
 
 def _kept(listed: ListedPoint, sample: Point | None, review: Review) -> t.Iterator[str]:
@@ -154,19 +155,20 @@ def _kept(listed: ListedPoint, sample: Point | None, review: Review) -> t.Iterat
             if kept.point != listed.id:
                 continue
             names = [sample.describe(copy) for copy in sample.copies if copy.lineage == lineage] if sample else []
-            yield f"{next(iter(names), 'a volume')}, {expiry_of(baseline, kept)}: {kept.reason}"
+            yield say.text(t"{next(iter(names), 'a volume')}, {expiry_of(baseline, kept)}: {kept.reason}")
 
 
 def _data_snapshots(catalog: Catalog, swarms: t.Iterable[str], problems: list[str]) -> dict[str, DataSnapshots]:
-    """The data snapshots of each swarm; empty if they cannot be listed."""
+    """Return the data snapshots of each swarm; empty if they cannot be listed."""
     by_swarm = collections.defaultdict(list)
     try:
         listing = list_stores(catalog.repository, catalog.stores)
     except SwarmError as error:
-        problems.append(f"Its data cannot be listed. {error}")
+        problems.append(say.text(t"Its data cannot be listed. {error}"))
         return {}
     if listing.failures:
-        problems += [f"Its data in {store} cannot be listed. {problem}" for store, problem in listing.failures.items()]
+        for store, problem in listing.failures.items():
+            problems.append(say.text(t"Its data in {store} cannot be listed. {problem}"))
         return {}
     if skipped := [path for path in listing.unreadable if path not in listing.corrupt]:
         problems.append(f"restic cannot read these files: {abridged(skipped)}.")
@@ -179,7 +181,7 @@ def _data_snapshots(catalog: Catalog, swarms: t.Iterable[str], problems: list[st
 def _verifications(
     repository: Repository, swarms: t.Iterable[str], problems: list[str]
 ) -> dict[tuple[str, str], VerificationSummary]:
-    """The verification summaries, by cluster ID and point ID."""
+    """Return the verification summaries, by cluster ID and point ID."""
     store = VerificationStore(repository)
     by_point = collections.defaultdict(list)
     for cluster_id in swarms:
@@ -187,17 +189,17 @@ def _verifications(
             for entry in store.read(cluster_id).volumes:
                 by_point[cluster_id, entry.point].append(entry)
         except SwarmError as error:
-            problems.append(f"The verifications of swarm {cluster_id} are unknown. {error}")
+            problems.append(say.text(t"The verifications of {say.swarm(cluster_id)} are unknown. {error}"))
     return {key: _summarized(own) for key, own in by_point.items()}
 
 
 def _summarized(results: t.Sequence[Verified]) -> VerificationSummary:
-    failed = [f"{entry.data} of {entry.hostname}" for entry in results if entry.result == "failed"]
+    failed = [say.text(t"{entry.data} of {say.node(entry.hostname)}") for entry in results if entry.result == "failed"]
     return VerificationSummary(max(entry.time for entry in results), len(results), failed)
 
 
 def _kind(point: ListedPoint) -> tuple[str, str]:
-    """A key that is equal for points with the same contents."""
+    """Return a key that is equal for points with the same contents."""
     return point.cluster_id, point.contents or point.snapshot
 
 
@@ -226,12 +228,12 @@ def _content(point: Point) -> list[str]:
 def _judge(
     listed: ListedPoint, manifest: Point | SwarmError | None, data: DataSnapshots | None, damaged: t.Collection[str]
 ) -> tuple[State, str]:
-    """The state of a point, and why it is not complete."""
+    """Return the state of a point, and why it is not complete."""
     if isinstance(manifest, SwarmError):
         return "damaged" if isinstance(manifest, BadArchive) or shows_damage(manifest) else "unchecked", str(manifest)
     missing = _missing(listed, manifest, data) if data else ""
     if missing:
-        return "damaged", f"The repository lacks {missing}."
+        return "damaged", say.text(t"The repository lacks {missing}.")
     if damaged:
         names = abridged(manifest.names_of(damaged)) if manifest else f"{len(damaged)} of its snapshots"
         return "damaged", f"The repository has lost content of {names or 'a snapshot that no restore needs'}."
@@ -245,7 +247,6 @@ def _missing(listed: ListedPoint, manifest: Point | None, data: DataSnapshots) -
     present = set(data.data.get(listed.id, ()))
     if manifest:
         return abridged(manifest.names_of(manifest.snapshots - present))
-    lacking = listed.data_snapshots - len(
-        {data.identities[snapshot] for snapshot in present}
-    )  # one may have been copied twice
+    distinct = {data.identities[snapshot] for snapshot in present}  # one may have been copied twice
+    lacking = listed.data_snapshots - len(distinct)
     return f"{lacking} of its {listed.data_snapshots} data snapshots" if lacking > 0 else ""

@@ -44,15 +44,13 @@ def read_next_part(repository: Repository, parts: int, directory: Path, *, check
     part = serial % parts + 1
     if check_mode:
         return ReadPart(repository.label, part, parts)
-    errors = {}
     everything = [POINTS, *all_stores(repository)]
-    for which, failure in zip(
-        everything, for_each(lambda name: _read(repository, name, part, parts), everything), strict=True
-    ):
-        if failure:
-            errors[which] = failure
+    failures = for_each(lambda name: _read(repository, name, part, parts), everything)
+    errors = {which: failure for which, failure in zip(everything, failures, strict=True) if failure}
     of_stores = " ".join(error.messages for which, error in errors.items() if which != POINTS)
-    problems = [f"restic check of {which} failed: {error.cause.rstrip('.')}." for which, error in errors.items()]
+    problems = [
+        say.text(t"restic check of {which} failed: {error.cause.rstrip('.')}.") for which, error in errors.items()
+    ]
     is_damaged = any(map(shows_damage, errors.values()))
     with contextlib.suppress(SwarmError):
         if POINTS in errors and find_losses(restic, errors[POINTS].messages):
@@ -64,7 +62,7 @@ def read_next_part(repository: Repository, parts: int, directory: Path, *, check
             problems.append(damage.describe(repository))
             is_damaged = True
     problems += [error.remedy for error in errors.values() if suspects_index(error.messages)]
-    read = ReadPart(repository.label, part, parts, " ".join(problems), is_damaged=is_damaged)
+    read = ReadPart(repository.label, part, parts, say.join(" ", problems), is_damaged=is_damaged)
     try:
         _record(restic, records, parts, serial - 1 if problems else serial, directory)
     except SwarmError as error:
@@ -74,7 +72,7 @@ def read_next_part(repository: Repository, parts: int, directory: Path, *, check
 
 
 def next_serial(records: t.Iterable[t.Mapping[str, t.Any]], parts: int) -> int:
-    """The number of the next part to read.
+    """Return the number of the next part to read.
 
     Without a record the rotation starts anywhere, so that a repository that is read-only is at least sampled.
     """

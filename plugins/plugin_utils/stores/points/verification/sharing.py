@@ -9,7 +9,7 @@ import typing as t
 from pathlib import Path
 
 from .....module_utils import say
-from .....module_utils.errors import SwarmError
+from .....module_utils.errors import SwarmError, error_text
 from ....framework.runtime.temporary_directories import create_temporary_directory
 from ..access.repository import Repository
 from ..point.verification_record import VerificationRecord
@@ -28,12 +28,11 @@ def share(records: t.Iterable[VerificationRecord], others: t.Sequence[Repository
                 changed |= _pass_on(results, other)
             except (SwarmError, OSError) as error:
                 if results.has_rejections:
-                    problems.append(
-                        say.text(
-                            t"The failed verification of swarm {results.cluster_id} was not recorded in {other.label}, so a "
-                            t"restore from there may take that copy. {error}"
-                        )
+                    problem = say.text(
+                        t"The failed verification of {say.swarm(results.cluster_id)} was not recorded in {other.label}, so a "
+                        t"restore from there may take that copy. {error_text(error)}"
                     )
+                    problems.append(problem)
     return RecordedResults(problems, changed=changed)
 
 

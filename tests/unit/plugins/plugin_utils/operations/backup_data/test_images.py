@@ -9,7 +9,9 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.lines import brief_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.images import wanted_images
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.report import image_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.image_outlook import (
     ImageOutlook,
     image_outlook,
@@ -47,6 +49,13 @@ def test_each_version_is_saved_once_and_the_running_one_counts():
     tagged, running = ImageInfo(NEW, ["shop:1"], []), ImageInfo(OLD, [], ["id-web"])
     found = wanted("shop:1", {"m1": [tagged], "w1": [tagged, running], "w2": [tagged]})
     assert {key: each.node_ids for key, each in found.images.items()} == {NEW: ["id-m1", "id-w2"], OLD: ["id-w1"]}
+
+
+@pytest.mark.parametrize(("ids", "saved"), [([OLD] * 3, "1 image"), ([OLD, NEW, DIGEST], "1 image in 3 versions")])
+def test_the_builds_of_one_tag_are_reported_as_one_image(ids, saved):
+    found = wanted("shop:1", {host: [ImageInfo(image, ["shop:1"], [])] for host, image in zip(("m1", "w1", "w2"), ids)})
+    (brief,) = brief_of(image_lines(point(images=found.images.values()))[0])
+    assert brief.startswith(f"Saved {saved} (") and brief.endswith(" of web")
 
 
 def test_an_image_that_no_node_has_fails_only_if_it_is_selected():

@@ -11,7 +11,8 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused, TimedOut, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.restic import restic_program
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import NO_ANSWER, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.verify_backup import planner as verify_backup
@@ -96,6 +97,19 @@ def recorded(found):
 def test_the_manifest_selects_the_unlock_keys(manifest, swarm):
     read = {"m1": {"archives": [{"manifest": manifest}]}}
     assert verify_backup.host_keys(asked("manifest", read)).escrow_cluster_id == swarm
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        restic_program.failure("dump", 1, "Fatal: 503 Service Unavailable"),
+        restic_program.failure("dump", 11, "repository is already locked"),
+        TimedOut("run restic dump", "timed out after 600 s"),
+    ],
+)
+def test_a_failure_of_restic_does_not_condemn_the_archive(error):
+    found = {"m1": {"results": [{"item": "/srv/a", **failure(error)}]}}
+    assert verify_backup.report(asked("found", found)).failures == [f"/srv/a on m1: NOT VERIFIED: {error}"]
 
 
 def test_an_archive_that_could_not_be_fetched_is_not_good():
